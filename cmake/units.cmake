@@ -26,7 +26,7 @@ set(units_of_sql
     "cluster            cluster/*"
     "dispatch           sql/dispatch/*"
     "session            sql/session/* sql/spread/*"
-    "routine            sql/routine/*"
+    "routine            sql/routine/* sql/large_objects/*"
     "define_1           sql/define/[a-c]*"
     "define_2           sql/define/[d-n]*"
     "define_3           sql/define/*"

@@ -152,6 +152,7 @@
 #include <phantomdb/table/constraints/exclusion.ipp>
 #include <phantomdb/table/constraints/exclusion_locks.ipp>
 #include <phantomdb/table/constraints/exclusion_search.ipp>
+#include <phantomdb/table/constraints/partition_references.ipp>
 #include <phantomdb/table/constraints/references.ipp>
 #include <phantomdb/table/constraints/row_errors.ipp>
 #include <phantomdb/table/constraints/table_rules.ipp>
@@ -165,6 +166,9 @@
 #include <phantomdb/table/index/path_method.ipp>
 #include <phantomdb/table/index/path_scan.ipp>
 #include <phantomdb/table/index/pattern_prefix.ipp>
+#include <phantomdb/table/partition_writer.ipp>
+#include <phantomdb/table/partitions/partition_map.ipp>
+#include <phantomdb/table/partitions/partition_tree.ipp>
 #include <phantomdb/table/postings/block_format.ipp>
 #include <phantomdb/table/postings/packer.ipp>
 #include <phantomdb/table/postings/row_cursor.ipp>

@@ -32,6 +32,7 @@
 #include <phantomdb/exec/compiler/plan_compiler_fragments.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_joins.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_operators.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_partitions.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_windows.ipp>
 #include <phantomdb/exec/spread/fragment_choice.ipp>
 #include <phantomdb/functions/arithmetic.ipp>
@@ -64,6 +65,7 @@
 #include <phantomdb/server/event_log.ipp>
 #include <phantomdb/server/faults.ipp>
 #include <phantomdb/server/forwarding.ipp>
+#include <phantomdb/server/function_call.ipp>
 #include <phantomdb/server/http/api_login.ipp>
 #include <phantomdb/server/http/api_query.ipp>
 #include <phantomdb/server/http/api_tools.ipp>
@@ -116,6 +118,7 @@
 #include <phantomdb/sql/bind/record.ipp>
 #include <phantomdb/sql/bind/record_function.ipp>
 #include <phantomdb/sql/bind/routine_call.ipp>
+#include <phantomdb/sql/bind/routine_inlining.ipp>
 #include <phantomdb/sql/bind/row_security.ipp>
 #include <phantomdb/sql/bind/rule_check.ipp>
 #include <phantomdb/sql/bind/sample.ipp>
@@ -130,6 +133,7 @@
 #include <phantomdb/sql/bind/target.ipp>
 #include <phantomdb/sql/bind/type_lookup.ipp>
 #include <phantomdb/sql/bind/types.ipp>
+#include <phantomdb/sql/bind/user_cast.ipp>
 #include <phantomdb/sql/bind/variables.ipp>
 #include <phantomdb/sql/bind/volatile_case.ipp>
 #include <phantomdb/sql/bind/window.ipp>
@@ -159,6 +163,7 @@
 #include <phantomdb/sql/define/alter_storage.ipp>
 #include <phantomdb/sql/define/bound_body.ipp>
 #include <phantomdb/sql/define/builder.ipp>
+#include <phantomdb/sql/define/cast.ipp>
 #include <phantomdb/sql/define/collation.ipp>
 #include <phantomdb/sql/define/comment.ipp>
 #include <phantomdb/sql/define/composite.ipp>
@@ -186,6 +191,10 @@
 #include <phantomdb/sql/define/object_parts.ipp>
 #include <phantomdb/sql/define/operator.ipp>
 #include <phantomdb/sql/define/owned.ipp>
+#include <phantomdb/sql/define/partition_clauses.ipp>
+#include <phantomdb/sql/define/partition_parts.ipp>
+#include <phantomdb/sql/define/partition_rules.ipp>
+#include <phantomdb/sql/define/partitions.ipp>
 #include <phantomdb/sql/define/policy.ipp>
 #include <phantomdb/sql/define/privileges.ipp>
 #include <phantomdb/sql/define/range_type.ipp>
@@ -242,6 +251,8 @@
 #include <phantomdb/sql/import/options.ipp>
 #include <phantomdb/sql/index/planning.ipp>
 #include <phantomdb/sql/instance.ipp>
+#include <phantomdb/sql/large_objects/functions.ipp>
+#include <phantomdb/sql/large_objects/store.ipp>
 #include <phantomdb/sql/leader_duties.ipp>
 #include <phantomdb/sql/maintenance.ipp>
 #include <phantomdb/sql/monitor/activity.ipp>
@@ -325,6 +336,7 @@
 #include <phantomdb/sql/system/statistics.ipp>
 #include <phantomdb/sql/system/tables.ipp>
 #include <phantomdb/sql/upkeep.ipp>
+#include <phantomdb/table/partitions/partition_reader.ipp>
 #include <phantomdb/table/reservations/reservations.ipp>
 #include <phantomdb/value/text_decoder.ipp>
 

@@ -33,10 +33,9 @@ TEST_CASE("phantomsql: a dump tells what PhantomDB will not load, and what it le
 
     auto const left_out = dump(
         "create materialized view kept as table fine; create index on kept (id); create table parted (a int) partition "
-        "by list (a)");
+        "by list (a); create rule ignored as on delete to parted do instead nothing");
     CHECK(left_out.status == 0);
-    CHECK(own_gaps(left_out.errors) ==
-          "phantomsql: not in the dump: partitioned tables (but for their partitions) (1): public.parted\n");
+    CHECK(own_gaps(left_out.errors) == "phantomsql: not in the dump: rules (1): ignored on parted\n");
 
     auto const refused = dump("create table places (id int, outline polygon); create index on places (id)");
     CHECK(refused.status == 3);
@@ -70,7 +69,8 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
         create function e() returns event_trigger language plpgsql as 'begin end';
         create event trigger e on sql_drop execute function e();
         create language l handler plpgsql_call_handler; create access method m type table handler heap_tableam_handler;
-        create collation k from "C"; comment on collation k is 'bytes'; select lo_create(7))");
+        create collation k from "C"; comment on collation k is 'bytes'; select lo_create(7);
+        comment on large object 7 is 'a picture')");
     INFO(made.errors);
     REQUIRE(made.status == 0);
     auto const dump = shell(from, {"--dump"});
@@ -83,9 +83,9 @@ TEST_CASE("phantomsql: a dump of PostgreSQL names each kind of object that it le
     for (std::string const kind :
          {"foreign tables", "foreign servers", "foreign-data wrappers", "rules", "defaults of views",
           "UNLOGGED, OF, tablespace or replica identity of relations", "storage and statistics settings of columns",
-          "canonical functions and operator classes of range types", "casts", "operator classes", "conversions",
+          "canonical functions and operator classes of range types", "operator classes", "conversions",
           "text search parsers", "text search templates", "event triggers", "languages", "access methods",
-          "large objects", "comments on collations", "comments on attributes of types"})
+          "comments on large objects", "comments on collations", "comments on attributes of types"})
         CHECK(errors.find("not in the dump: " + kind + " (1): ") != errors.npos);
 }
 

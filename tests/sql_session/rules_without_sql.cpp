@@ -3,6 +3,7 @@
 #include <phantomdb/functions/scalar_calls.hpp>
 #include <phantomdb/phantomdb.hpp>
 #include <phantomdb/sql/connection.hpp>
+#include <phantomdb/sql/large_objects/functions.hpp>
 
 #include <map>
 #include <optional>
@@ -346,6 +347,7 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
         if (id >= pdb::function_id::read_time && id <= pdb::function_id::forget_rejected_changes)
             continue;  // of sessions
         std::string_view const name = pdb::signature_of(id).name;
+        if (pdb::sql::uses_large_objects(id)) continue;   // Their descriptors belong to a session.
         if (name.starts_with("phantom.debug")) continue;  // the debugger belongs to a session
         if (id >= pdb::function_id::set_goal && id <= pdb::function_id::reset_lost_shard) continue;  // of clusters
         if (name == "<@>" || name.find("bm25") != name.npos) continue;  // Only queries can compute scores.

@@ -31,7 +31,8 @@ std::string like_of(std::string const& pattern) {
 
 constexpr char const* kind_word =
     "CASE c.relkind WHEN 'r' THEN 'table' WHEN 'v' THEN 'view' WHEN 'm' THEN 'materialized view' WHEN 'i' THEN 'index' "
-    "WHEN 'S' THEN 'sequence' WHEN 'p' THEN 'partitioned table' ELSE c.relkind::text END";
+    "WHEN 'S' THEN 'sequence' WHEN 'p' THEN 'partitioned table' WHEN 'I' THEN 'partitioned index' ELSE c.relkind::text "
+    "END";
 
 /// Without a pattern, all that is in the user's schemas `n`.
 std::string matches_or_own(std::string const& pattern, std::string const& name_column) {
@@ -237,7 +238,7 @@ std::string triggers_of(std::string const& oid) {
 std::string find_relations(std::string const& pattern) {
     return "SELECT c.oid::text, n.nspname, c.relname, c.relkind::text FROM pg_catalog.pg_class c JOIN "
            "pg_catalog.pg_namespace n "
-           "ON n.oid = c.relnamespace WHERE c.relkind IN ('r','v','i','S','m','p') AND " +
+           "ON n.oid = c.relnamespace WHERE c.relkind IN ('r','v','i','I','S','m','p') AND " +
            pattern_condition(pattern, "n.nspname", "c.relname") +
            (pattern.find('.') == std::string::npos ? " AND pg_catalog.pg_table_is_visible(c.oid)" : "") +
            " ORDER BY 2, 3";

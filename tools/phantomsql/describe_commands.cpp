@@ -71,6 +71,7 @@ listing listing_for(std::string const& name, std::string const& pattern, bool wi
     if (name == "dd") return list_comments(pattern);
     return list_relations(name == "d"    ? "rvmSp"
                           : name == "dt" ? "rp"
+                          : name == "di" ? "iI"
                           : name == "ds" ? "S"
                                          : name.substr(1),
                           pattern, wide);
@@ -102,6 +103,7 @@ void commands::describe(command_call const& call) {
         std::string const word = kind == 'v'   ? "View"
                                  : kind == 'm' ? "Materialized view"
                                  : kind == 'i' ? "Index"
+                                 : kind == 'I' ? "Partitioned index"
                                  : kind == 'S' ? "Sequence"
                                                : "Table";
         std::string const notes =

@@ -2,6 +2,7 @@
 
 #include "dump_bodies.hpp"
 #include "dump_omissions.hpp"
+#include "dump_partitions.hpp"
 #include "dump_policies.hpp"
 #include "dump_privileges.hpp"
 #include "dump_programs.hpp"
@@ -62,7 +63,7 @@ std::string storage_clauses() {
 
 /// The syntax of a constraint cannot name an access method, so such an index is created first.
 std::string unique_constraints() {
-    return std::string(R"(SELECT CASE WHEN amname = 'btree' AND i.reloptions IS NULL
+    return std::string(R"(SELECT CASE WHEN amname = 'btree' AND i.reloptions IS NULL OR c.relkind = 'p'
         THEN format('ALTER TABLE %I.%I ADD CONSTRAINT %I %s;', nspname, c.relname, conname, pg_get_constraintdef(k.oid))
         ELSE format(E'%s;\nALTER TABLE %I.%I ADD CONSTRAINT %I UNIQUE USING INDEX %I%s%s;', pg_get_indexdef(i.oid), nspname, c.relname,
             conname, i.relname, CASE WHEN condeferrable THEN ' DEFERRABLE' END, CASE WHEN condeferred THEN ' INITIALLY DEFERRED' END) END
@@ -71,7 +72,7 @@ std::string unique_constraints() {
            users_schema + "ORDER BY c.oid, conname";
 }
 
-/// Partitions are in pg_inherits too, and are dumped as tables of their own.
+/// Partitions are in pg_inherits too: see dump_partitions.hpp.
 std::string users_inheritance() {
     return std::string(
                "SELECT format('ALTER TABLE %I.%I INHERIT %s;', n.nspname, c.relname, p.oid::regclass::text) FROM "
@@ -129,9 +130,11 @@ public:
         // Conditions of domains come after all types, as they may name each other.
         section("Domains and compound types", compound_types());
         routines(routines_after::types);
+        casts("<= 1");
         domain_constraints("Conditions of domains", true);
         auto const made = tables();
         routines(routines_after::tables);
+        casts("= 2");
         if (has_rows(" FROM pg_proc WHERE oid >= 16384")) section("Aggregates", users_aggregates());
         section("Views",
                 std::string("SELECT format(E'CREATE %sVIEW %I.%I (%s)%s AS\n%s%s;', CASE c.relkind WHEN 'm' THEN "
@@ -144,11 +147,15 @@ public:
                                 "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('v', 'm') AND") +
                     users_schema + "ORDER BY c.oid");
         routines(routines_after::views);
+        casts("= 3");
         if (bodies_.has_late())
             section("Bodies of routines that use tables, views or types", bodies_.late_definitions());
         // Rows may name any relation, as regclass.
-        for (auto const& [oid, name] : made) rows(oid, name);
+        for (auto const& [oid, name, stores_rows] : made) {
+            if (stores_rows) rows(oid, name);
+        }
         sequence_values();
+        if (has_large_objects()) large_objects();
         section(
             "Sequences that go with a column",
             "SELECT format('ALTER SEQUENCE %I.%I OWNED BY %I.%I.%I;', n.nspname, c.relname, tn.nspname, t.relname, "
@@ -164,16 +171,17 @@ public:
                     users_schema + "AND k.oid IS NULL ORDER BY c.oid");
         constraints("Exclusion constraints", "= 'x'");
         constraints("Checks that older rows may break", "= 'c' AND NOT k.convalidated");
+        section("Unique constraints", unique_constraints());
         // A child must have all checks of its parent by now, and materialized views read the rows of children.
         if (has_rows(" FROM pg_class WHERE oid = 2611")) section("Inheritance", users_inheritance());
+        if (has_rows(" FROM pg_class WHERE relkind = 'p'")) section("Partitions", attach_statements);
         section(
             "Rows of materialized views",
             std::string("SELECT format('REFRESH MATERIALIZED VIEW %I.%I;', n.nspname, c.relname) FROM pg_class c JOIN "
                         "pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'm' AND c.relispopulated AND") +
                 users_schema + "ORDER BY c.oid");
         section("Statistics", statistics_objects);
-        section("Unique constraints", unique_constraints());
-        constraints("Foreign keys", "= 'f'");
+        constraints("Foreign keys", "= 'f' AND k.conparentid = 0");
         section("Reservable columns",
                 "SELECT format('ALTER TABLE %I.%I ALTER %I SET (reservable = on);', n.nspname, c.relname, a.attname) "
                 "FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_namespace n ON n.oid = "
@@ -193,14 +201,15 @@ public:
                 users_schema + "ORDER BY 1");
         section("Triggers", users_triggers());
         section("Comments",
-                std::string("SELECT format('COMMENT ON %s %s IS %L;', CASE WHEN d.objsubid > 0 THEN 'COLUMN' WHEN "
-                            "c.relkind = 'r' THEN 'TABLE' WHEN c.relkind = 'v' THEN 'VIEW' WHEN c.relkind = 'S' THEN "
-                            "'SEQUENCE' WHEN c.relkind = 'm' THEN 'MATERIALIZED VIEW' ELSE 'INDEX' END, "
-                            "format('%I.%I', n.nspname, c.relname) || coalesce('.' || "
-                            "quote_ident(a.attname), ''), d.description) FROM pg_description d JOIN pg_class c ON "
-                            "c.oid = d.objoid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_attribute a "
-                            "ON a.attrelid = c.oid AND a.attnum = d.objsubid AND d.objsubid > 0 WHERE d.classoid = "
-                            "'pg_class'::regclass AND c.relkind IN ('r', 'v', 'm', 'S', 'i') AND") +
+                std::string(
+                    "SELECT format('COMMENT ON %s %s IS %L;', CASE WHEN d.objsubid > 0 THEN 'COLUMN' WHEN "
+                    "c.relkind IN ('r', 'p') THEN 'TABLE' WHEN c.relkind = 'v' THEN 'VIEW' WHEN c.relkind = 'S' THEN "
+                    "'SEQUENCE' WHEN c.relkind = 'm' THEN 'MATERIALIZED VIEW' ELSE 'INDEX' END, "
+                    "format('%I.%I', n.nspname, c.relname) || coalesce('.' || "
+                    "quote_ident(a.attname), ''), d.description) FROM pg_description d JOIN pg_class c ON "
+                    "c.oid = d.objoid JOIN pg_namespace n ON n.oid = c.relnamespace LEFT JOIN pg_attribute a "
+                    "ON a.attrelid = c.oid AND a.attnum = d.objsubid AND d.objsubid > 0 WHERE d.classoid = "
+                    "'pg_class'::regclass AND c.relkind IN ('r', 'p', 'v', 'm', 'S', 'i', 'I') AND") +
                     users_schema + "ORDER BY c.oid, d.objsubid");
         if (has_rows(" FROM pg_class WHERE oid = 2600"))
             section("Comments on routines, triggers and extensions", program_comments());
@@ -226,6 +235,7 @@ public:
     void add_privileges() {
         trial_ = nullptr;
         section("Owners and privileges", owners_and_privileges);
+        if (has_large_objects()) section("Owners and privileges of large objects", large_object_privileges);
         if (has_rows(" FROM pg_policy")) section("Policies that name roles", policy_statements(true));
         if (has_text_search()) section("Owners of text search objects", text_search_owners());
         if (has_operators())
@@ -236,6 +246,25 @@ public:
     }
 
 private:
+    bool has_large_objects() {
+        return has_rows(" FROM pg_class WHERE oid = 2995") && has_rows(" FROM pg_largeobject_metadata");
+    }
+
+    void large_objects() {
+        constexpr std::size_t piece_bytes = std::size_t{1} << 20;
+        out_("\n-- Large objects\n\n");
+        for (auto const& object : fetch(from_, "SELECT oid FROM pg_largeobject_metadata ORDER BY 1")) {
+            out_("SELECT lo_create(" + *object[0] + ");\n");
+            for (std::size_t offset = 0;; offset += piece_bytes) {
+                std::string const place = *object[0] + ", " + std::to_string(offset) + ", ";
+                std::string const hex =
+                    *fetch(from_, "SELECT encode(lo_get(" + place + std::to_string(piece_bytes) + "), 'hex')").at(0)[0];
+                if (!hex.empty()) out_("SELECT lo_put(" + place + "'\\x" + hex + "');\n");
+                if (hex.size() < 2 * piece_bytes) break;
+            }
+        }
+    }
+
     /// Older servers lack the catalogs or `ts_token_type`.
     bool has_text_search() {
         return has_rows(" FROM pg_class WHERE oid = 3602") &&
@@ -277,6 +306,16 @@ private:
                                 (with_operators ? " UNION ALL " + users_operators(stage) : "") + " ORDER BY 2, 3");
     }
 
+    /// A cast of a table's row type has stage 2, one of a view's has stage 3, and any other has stage 1.
+    void casts(std::string const& stage) {
+        if (!has_rows(" FROM pg_class WHERE oid = 2605") || !has_rows(" FROM pg_cast WHERE oid >= 16384")) return;
+        section("Casts", std::string(cast_statement) + users_casts +
+                             " AND (SELECT coalesce(max(CASE WHEN relkind IN ('v', 'm') THEN 3 WHEN relkind <> 'c' "
+                             "THEN 2 END), 1) FROM pg_type t JOIN pg_class c ON c.oid = typrelid WHERE t.oid IN "
+                             "(castsource, casttarget) OR typarray IN (castsource, casttarget)) " +
+                             stage + " ORDER BY x.oid");
+    }
+
     void constraints(std::string_view name, std::string const& type) {
         section(name,
                 "SELECT format('ALTER TABLE %I.%I ADD CONSTRAINT %I %s;', n.nspname, c.relname, k.conname, "
@@ -310,6 +349,7 @@ private:
 
     struct table {
         std::string oid, name;
+        bool stores_rows;
     };
 
     /// Their definitions, in an order that each can be made in.
@@ -321,11 +361,13 @@ private:
             query(from_, "SELECT relid FROM phantomdb_insertion_ordered_tables",
                   [&](std::vector<cell> const& cells) { insertion_ordered.insert(*cells[0]); });
         query(from_,
-              "SELECT c.oid, format('%I.%I', n.nspname, c.relname), " + storage_clauses() +
-                  " FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind = 'r' AND" +
+              "SELECT c.oid, format('%I.%I', n.nspname, c.relname), coalesce(" + std::string(partition_clause) + ", " +
+                  storage_clauses() +
+                  "), c.relkind FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.relkind IN ('r', "
+                  "'p') AND" +
                   users_schema + "ORDER BY c.oid",
               [&](std::vector<cell> const& cells) {
-                  all.push_back({cells[0].value_or(""), cells[1].value_or("")});
+                  all.push_back({cells[0].value_or(""), cells[1].value_or(""), cells[3] == "r"});
                   storage.push_back(cells[2].value_or(""));
               });
         for (std::size_t i = 0; i < all.size(); ++i) {

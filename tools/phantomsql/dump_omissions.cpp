@@ -85,7 +85,6 @@ std::vector<omission> postgres_omissions() {
         {"ordered-set aggregates",
          named_objects("pg_proc", "pro") + "AND x.oid IN (SELECT aggfnoid FROM pg_aggregate WHERE aggkind <> 'n')"},
         {"window functions", named_objects("pg_proc", "pro") + "AND prokind = 'w'"},
-        {"partitioned tables (but for their partitions)", relations_where("relkind = 'p'")},
         {"foreign tables", relations_where("relkind = 'f'")},
         {"foreign servers", "SELECT srvname FROM pg_foreign_server"},
         {"foreign-data wrappers", global_objects("pg_foreign_data_wrapper", "fdwname")},
@@ -103,7 +102,6 @@ std::vector<omission> postgres_omissions() {
          named_objects("pg_type", "typ") +
              R"(AND x.oid IN (SELECT rngtypid FROM pg_range JOIN pg_opclass o ON o.oid = rngsubopc
              WHERE rngcanonical::oid <> 0 OR NOT opcdefault))"},
-        {"casts", global_objects("pg_cast", "format('%s to %s', castsource::regtype, casttarget::regtype)")},
         {"operator classes", named_objects("pg_opclass", "opc")},
         {"conversions", named_objects("pg_conversion", "con")},
         {"text search parsers", named_objects("pg_ts_parser", "prs")},
@@ -111,7 +109,7 @@ std::vector<omission> postgres_omissions() {
         {"event triggers", global_objects("pg_event_trigger", "evtname")},
         {"languages", global_objects("pg_language", "lanname")},
         {"access methods", global_objects("pg_am", "amname")},
-        {"large objects", "SELECT oid FROM pg_largeobject_metadata"},
+        {"comments on large objects", "SELECT objoid FROM pg_description WHERE classoid = 2613"},
         {"security labels", "SELECT objname FROM pg_seclabels"},
         {"comments on collations",
          named_objects("pg_collation", "coll") + "AND obj_description(x.oid, 'pg_collation') IS NOT NULL"},

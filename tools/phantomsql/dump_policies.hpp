@@ -12,7 +12,7 @@ namespace phantomsql {
 inline std::string policies_of_tables(bool with_roles) {
     return std::string(
                R"( FROM pg_policy p JOIN pg_class c ON c.oid = polrelid JOIN pg_namespace n ON n.oid = relnamespace
-        WHERE relkind = 'r' AND relpersistence <> 't' AND polrelid )") +
+        WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND polrelid )") +
            (with_roles ? "IN" : "NOT IN") + " (SELECT polrelid FROM pg_policy WHERE polroles[1] <> 0)";
 }
 
@@ -34,6 +34,6 @@ inline constexpr char const* row_security_statements = R"(
     SELECT format('ALTER TABLE %I.%I %s;', nspname, relname, concat_ws(', ',
         CASE WHEN relrowsecurity THEN 'ENABLE ROW LEVEL SECURITY' END, CASE WHEN relforcerowsecurity THEN 'FORCE ROW LEVEL SECURITY' END))
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-    WHERE relkind = 'r' AND relpersistence <> 't' AND (relrowsecurity OR relforcerowsecurity) ORDER BY c.oid)";
+    WHERE relkind IN ('r', 'p') AND relpersistence <> 't' AND (relrowsecurity OR relforcerowsecurity) ORDER BY c.oid)";
 
 }  // namespace phantomsql

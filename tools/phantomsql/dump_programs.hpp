@@ -65,7 +65,8 @@ enum class routines_after { enums, types, tables, views };
 inline std::string users_routines(routines_after stage) {
     return " FROM pg_proc x JOIN pg_namespace n ON n.oid = pronamespace WHERE prokind IN ('f', 'p') AND" +
            made_by_user("pg_proc") +
-           "AND (SELECT coalesce(max(CASE WHEN c.relkind = 'v' THEN 3 WHEN c.relkind = 'r' THEN 2 ELSE 1 END), 0) FROM "
+           "AND (SELECT coalesce(max(CASE WHEN c.relkind = 'v' THEN 3 WHEN c.relkind IN ('r', 'p') THEN 2 ELSE 1 END), "
+           "0) FROM "
            "pg_type t "
            "LEFT JOIN pg_class c ON c.oid = t.typrelid WHERE t.oid >= 16384 AND t.typtype IN ('c', 'd', 'r', 'm') AND "
            "ARRAY[t.oid, t.typarray] && (prorettype || coalesce(proallargtypes, proargtypes::oid[]))) = " +
@@ -107,7 +108,7 @@ inline std::string program_comments() {
           WHERE aggkind = 'n' AND aggtransfn::oid <> 0)) AND)" +
            made_by_user("pg_proc") + R"(
         UNION ALL SELECT g.oid, 'pg_trigger'::regclass::oid, format('TRIGGER %I ON %I.%I', tgname, nspname, relname) FROM pg_trigger g
-          JOIN pg_class c ON c.oid = tgrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'v') AND)" +
+          JOIN pg_class c ON c.oid = tgrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind IN ('r', 'p', 'v') AND)" +
            users_schema + R"(
         UNION ALL SELECT oid, 'pg_extension'::regclass::oid, format('EXTENSION %I', extname) FROM pg_extension WHERE oid >= 16384
           AND extname IN ()" +
@@ -122,14 +123,17 @@ SELECT 'SET search_path = public, ' || string_agg(quote_ident(nspname), ', ' ORD
 WHERE nspname NOT LIKE 'pg\_%' AND nspname <> 'public' AND oid IN (SELECT extnamespace FROM pg_extension UNION SELECT oprnamespace FROM pg_operator WHERE oid >= 16384)
 HAVING count(*) > 0)";
 
+/// A partition gets its copies from the parent's trigger, so their states are set after all triggers exist.
 inline std::string users_triggers() {
-    return std::string(
-               "SELECT pg_get_triggerdef(g.oid) || ';' || CASE WHEN tgenabled = 'O' THEN '' ELSE format(' ALTER TABLE "
-               "%I.%I %s TRIGGER %I;', nspname, relname, CASE tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'R' THEN 'ENABLE "
-               "REPLICA' ELSE 'ENABLE ALWAYS' END, tgname) END FROM pg_trigger g JOIN pg_class c ON c.oid = tgrelid "
-               "JOIN "
-               "pg_namespace n ON n.oid = relnamespace WHERE NOT tgisinternal AND relkind IN ('r', 'v') AND") +
-           users_schema + "ORDER BY c.oid, tgname";
+    std::string const from = std::string(
+                                 " FROM pg_trigger g JOIN pg_class c ON c.oid = tgrelid JOIN pg_namespace n ON n.oid = "
+                                 "relnamespace WHERE NOT tgisinternal AND relkind IN ('r', 'p', 'v') AND") +
+                             users_schema;
+    return "SELECT pg_get_triggerdef(g.oid) || ';', 1, c.oid, tgname" + from +
+           "AND tgparentid = 0 UNION ALL SELECT format('ALTER TABLE ONLY %I.%I %s TRIGGER %I;', nspname, relname, CASE "
+           "tgenabled WHEN 'D' THEN 'DISABLE' WHEN 'R' THEN 'ENABLE REPLICA' ELSE 'ENABLE ALWAYS' END, tgname), 2, "
+           "c.oid, tgname" +
+           from + "AND tgenabled <> 'O' ORDER BY 2, 3, 4";
 }
 
 }  // namespace phantomsql

@@ -29,7 +29,7 @@ inline constexpr system_view catalog_views[] = {
         where id < 16384 and acl is not null)"},
     {1214, "pg_shdepend", R"(dbid oid = d.oid; classid oid = class; objid oid = id; objsubid int4 = 0; refclassid oid = 1260;
         refobjid oid = r.who; deptype char = case when class = 3256 then 'r' when r.who = holder then 'o' else 'a' end)", R"(
-        (select 1259, oid, relowner, relacl from pg_class where relkind in ('r', 'v', 'S')
+        (select 1259, oid, relowner, relacl from pg_class where relkind in ('r', 'p', 'v', 'S')
          union all select 2615, oid, nspowner, nspacl from pg_namespace
          union all select 1247, oid, typowner, typacl from pg_type where typtype in ('d', 'e')
              or typrelid in (select oid from pg_class where relkind = 'c')

@@ -31,6 +31,7 @@ void each_comment_place(Descriptor& object, Visit const& visit) {
     };
     if constexpr (std::is_same_v<kind, schema::database_descriptor>) {
         for (auto& extension : object.extensions) visit(address{extension.id, pg_extension_id}, extension.comment);
+        for (auto& cast : object.casts) visit(address{cast.id, schema::pg_cast_id}, cast.comment);
     } else {
         visit(address{object.id, kind::terms.system_table}, object.comment);
     }
@@ -40,6 +41,9 @@ void each_comment_place(Descriptor& object, Visit const& visit) {
             ++number;
             if (!column.dropped) visit(address{object.id, schema::pg_class_id, number}, column.comment);
         }
+    }
+    if constexpr (requires { object.triggers; }) {
+        for (auto& trigger : object.triggers) visit(address{trigger.id, table_of_triggers}, trigger.comment);
     }
     if constexpr (std::is_same_v<kind, schema::type_descriptor>) {
         if (object.domain) visit_constraints(object.domain->checks);
@@ -52,7 +56,6 @@ void each_comment_place(Descriptor& object, Visit const& visit) {
                 visit(address{derived_id(object.id, index.name), table_of_constraints}, index.comment);
             visit(address{index.id, schema::pg_class_id}, index.constraint ? index.comment_of_index : index.comment);
         }
-        for (auto& trigger : object.triggers) visit(address{trigger.id, table_of_triggers}, trigger.comment);
         for (auto& policy : object.row_security.policies)
             visit(address{policy.id, schema::pg_policy_id}, policy.comment);
         for (auto& one : object.statistics) visit(address{one.id, table_of_statistics}, one.comment);

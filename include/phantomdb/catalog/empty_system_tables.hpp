@@ -18,8 +18,6 @@ inline constexpr system_view empty_catalog_tables[] = {
         fdwoptions _text)"},
     {1418, "pg_user_mapping", R"(oid oid; umuser oid; umserver oid; umoptions _text)"},
     {12300, "pg_user_mappings", R"(umid oid; srvid oid; srvname; umuser oid; usename; umoptions _text)"},
-    {2613, "pg_largeobject", R"(loid oid; pageno int4; data bytea)"},
-    {2995, "pg_largeobject_metadata", R"(oid oid; lomowner oid; lomacl _text)"},
     {6243, "pg_parameter_acl", R"(oid oid; parname text; paracl _text)"},
     {3596, "pg_seclabel", R"(objoid oid; classoid oid; objsubid int4; provider text; label text)"},
     {3592, "pg_shseclabel", R"(objoid oid; classoid oid; provider text; label text)"},

@@ -27,14 +27,18 @@ public:
                  schema::index_descriptor const& index, std::function<bool(schema::object_id)> is_visible)
         : catalog_(catalog), table_(table), index_(index), is_visible_(std::move(is_visible)) {}
 
+    std::string keys() const {
+        std::string list;
+        for (std::size_t i = 0; i < index_.keys.size(); ++i) list += (i ? ", " : "") + column(i) + key_options(i);
+        return list;
+    }
+
     std::string definition() const {
-        std::string keys;
-        for (std::size_t i = 0; i < index_.keys.size(); ++i) keys += (i ? ", " : "") + column(i) + key_options(i);
         std::string const method(index_.primary ? codec::engine_name(table_.method) : index_.method_name());
-        return std::string("CREATE ") + (index_.unique ? "UNIQUE " : "") + "INDEX " + quote_name(index_.name) + " ON " +
-               quote_name(table_.schema_name) + "." + quote_name(table_.name) + " USING " + method + " (" + keys + ")" +
-               included() + nulls() + storage_options() +
-               (index_.predicate.empty() ? "" : " WHERE " + expression(index_.predicate));
+        return std::string("CREATE ") + (index_.unique ? "UNIQUE " : "") + "INDEX " + quote_name(index_.name) +
+               (table_.is_partitioned() ? " ON ONLY " : " ON ") + quote_name(table_.schema_name) + "." +
+               quote_name(table_.name) + " USING " + method + " (" + keys() + ")" + included() + nulls() +
+               storage_options() + (index_.predicate.empty() ? "" : " WHERE " + expression(index_.predicate));
     }
 
     std::string constraint() const {

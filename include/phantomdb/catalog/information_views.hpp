@@ -16,7 +16,8 @@
 #define PHANTOMDB_USABLE " (" PHANTOMDB_WRITABLE "or has_any_column_privilege(c.oid, 'select')) "
 #define PHANTOMDB_COLUMN PHANTOMDB_RELATION "join pg_attribute a on a.attrelid = c.oid and a.attnum > 0 and not a.attisdropped "
 #define PHANTOMDB_USABLE_COLUMN " (" PHANTOMDB_OWNED "or has_column_privilege(c.oid, a.attnum, 'select, insert, update, references')) "
-#define PHANTOMDB_UPDATABLE(column) PHANTOMDB_YES_IF("c.relkind = 'r' and c.oid >= 16384 or " \
+#define PHANTOMDB_INSTEAD(bits) PHANTOMDB_YES_IF("exists (select from pg_trigger where tgrelid = c.oid and tgtype & " bits " = " bits ")")
+#define PHANTOMDB_UPDATABLE(column) PHANTOMDB_YES_IF("c.relkind in ('r', 'p') and c.oid >= 16384 or " \
     "exists (select from phantomdb_updatable_columns u where u.attrelid = c.oid and u.attnum " column ")")
 #define PHANTOMDB_TABLE_NAME "table_* = n.nspname | c.relname;"
 
@@ -60,7 +61,7 @@
 
 // Everything that has a type.
 #define PHANTOMDB_TYPED_PARTS "(select n.nspname, c.relname, case c.relkind when 'c' then 'USER-DEFINED TYPE' else 'TABLE' end, a.attnum::int, a.atttypid from" \
-    PHANTOMDB_COLUMN "where c.relkind = 'c' or c.relkind in ('r', 'v') and" PHANTOMDB_USABLE_COLUMN \
+    PHANTOMDB_COLUMN "where c.relkind = 'c' or c.relkind in ('r', 'p', 'v') and" PHANTOMDB_USABLE_COLUMN \
     "union all select dn.nspname, d.typname, 'DOMAIN', 1, d.typbasetype from" PHANTOMDB_DOMAIN \
     "union all select pn.nspname, concat(p.proname, '_', p.oid)::name, 'ROUTINE', x.i::int - 1, x.id from" PHANTOMDB_ROUTINE \
     "cross join unnest(p.prorettype || coalesce(p.proallargtypes, p.proargtypes::oid[])) with ordinality x (id, i)) o (home, word, kind, place, id) "
@@ -94,7 +95,7 @@ inline constexpr system_view information_views[] = {
         table_type varchar = case when c.relpersistence = 't' then 'LOCAL TEMPORARY' when c.relkind = 'v' then 'VIEW' else 'BASE TABLE' end;
         self_referencing_column_name; reference_generation varchar; user_defined_type_*;
         is_insertable_into)" PHANTOMDB_UPDATABLE("> 0") "is_typed varchar = 'NO'; commit_action varchar",
-        PHANTOMDB_RELATION "where c.relkind in ('r', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE},
+        PHANTOMDB_RELATION "where c.relkind in ('r', 'p', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE},
     {13103, "columns", PHANTOMDB_TABLE_NAME R"(column_name = a.attname; ordinal_position int4 = a.attnum;
         column_default varchar = case when a.attgenerated = '' then pg_get_expr(f.adbin, f.adrelid) end;
         is_nullable)" PHANTOMDB_YES_IF("not a.attnotnull and d.typnotnull is not true") PHANTOMDB_DATA_TYPE
@@ -111,11 +112,11 @@ inline constexpr system_view information_views[] = {
         left join pg_type d on d.oid = a.atttypid and d.typtype = 'd' left join pg_namespace dn on dn.oid = d.typnamespace
         left join phantomdb_identity_columns i on i.attrelid = a.attrelid and i.attnum = a.attnum left join pg_sequence s on s.seqrelid = i.seqrelid)"
         PHANTOMDB_TYPE_OF("coalesce(d.typbasetype, a.atttypid)") PHANTOMDB_COLLATION_OF("a.attcollation")
-        "where c.relkind in ('r', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE_COLUMN "order by c.oid, a.attnum"},
+        "where c.relkind in ('r', 'p', 'v') and n.nspname <> 'phantom' and" PHANTOMDB_USABLE_COLUMN "order by c.oid, a.attnum"},
     {13108, "views", PHANTOMDB_TABLE_NAME "view_definition varchar = case when" PHANTOMDB_OWNED R"(then pg_get_viewdef(c.oid) end;
         check_option varchar = coalesce(upper(substring(c.reloptions::text from 'check_option.([a-z]+)')), 'NONE');
-        is_updatable)" PHANTOMDB_UPDATABLE("> 0") "is_insertable_into" PHANTOMDB_UPDATABLE("> 0") R"(
-        is_trigger_updatable varchar = 'NO'; is_trigger_deletable varchar = 'NO'; is_trigger_insertable_into varchar = 'NO')",
+        is_updatable)" PHANTOMDB_UPDATABLE("> 0") "is_insertable_into" PHANTOMDB_UPDATABLE("> 0") 
+        "is_trigger_updatable" PHANTOMDB_INSTEAD("81") "is_trigger_deletable" PHANTOMDB_INSTEAD("73") "is_trigger_insertable_into" PHANTOMDB_INSTEAD("69"),
         PHANTOMDB_RELATION "where c.relkind = 'v' and n.nspname <> 'phantom' and" PHANTOMDB_USABLE},
     {13109, "sequences", R"(sequence_* = n.nspname | c.relname; data_type varchar = format_type(seqtypid, null);
         numeric_precision int4 = _pg_numeric_precision(seqtypid, -1); numeric_precision_radix int4 = 2; numeric_scale int4 = 0;
@@ -132,12 +133,12 @@ inline constexpr system_view information_views[] = {
         "(select n.nspname, k.conname, c.relname, k.contype, k.condeferrable, k.condeferred, i.indnullsnotdistinct from" PHANTOMDB_RELATION
         "join pg_constraint k on k.conrelid = c.oid left join pg_index i on i.indexrelid = k.conindid where k.contype not in ('t', 'x') and" PHANTOMDB_WRITABLE
         "union all select n.nspname, " PHANTOMDB_NOT_NULL_NAME ", c.relname, 'c', false, false, false from" PHANTOMDB_COLUMN
-        "where a.attnotnull and c.relkind = 'r' and" PHANTOMDB_WRITABLE ") k (home, word, relation, kind, may_wait, waits, nulls_equal)"},
+        "where a.attnotnull and c.relkind in ('r', 'p') and" PHANTOMDB_WRITABLE ") k (home, word, relation, kind, may_wait, waits, nulls_equal)"},
     {13110, "check_constraints", "constraint_* = home | word; check_clause varchar = clause",
         "(select kn.nspname, k.conname, substr(pg_get_constraintdef(k.oid), 7) from" PHANTOMDB_CONSTRAINT R"(left join pg_class c on c.oid = k.conrelid
         left join pg_type d on d.oid = k.contypid where k.contype = 'c' and pg_has_role(coalesce(c.relowner, d.typowner), 'usage')
         union all select n.nspname, )" PHANTOMDB_NOT_NULL_NAME ", concat(a.attname, ' IS NOT NULL') from" PHANTOMDB_COLUMN
-        "where a.attnotnull and c.relkind = 'r' and" PHANTOMDB_OWNED ") k (home, word, clause)"},
+        "where a.attnotnull and c.relkind in ('r', 'p') and" PHANTOMDB_OWNED ") k (home, word, clause)"},
     {13105, "key_column_usage", "constraint_* = n.nspname | k.conname;" PHANTOMDB_TABLE_NAME R"(column_name = a.attname;
         ordinal_position int4 = array_position(k.conkey, a.attnum);
         position_in_unique_constraint int4 = array_position(i.indkey::int2[], k.confkey[array_position(k.conkey, a.attnum)]) + 1)",
@@ -213,10 +214,10 @@ inline constexpr system_view information_views[] = {
 
     // ---- what uses what ----
     {13140, "column_domain_usage", PHANTOMDB_DOMAIN_NAME PHANTOMDB_TABLE_NAME "column_name = a.attname",
-        PHANTOMDB_COLUMN "," PHANTOMDB_DOMAIN "where d.oid = a.atttypid and c.relkind in ('r', 'v') and pg_has_role(d.typowner, 'usage')"},
+        PHANTOMDB_COLUMN "," PHANTOMDB_DOMAIN "where d.oid = a.atttypid and c.relkind in ('r', 'p', 'v') and pg_has_role(d.typowner, 'usage')"},
     {13141, "column_udt_usage", "udt_* = tn.nspname | t.typname;" PHANTOMDB_TABLE_NAME "column_name = a.attname",
         PHANTOMDB_COLUMN "left join pg_type d on d.oid = a.atttypid and d.typtype = 'd'" PHANTOMDB_TYPE_OF("coalesce(d.typbasetype, a.atttypid)")
-        "where c.relkind in ('r', 'v') and pg_has_role(t.typowner, 'usage')"},
+        "where c.relkind in ('r', 'p', 'v') and pg_has_role(t.typowner, 'usage')"},
     {13142, "domain_udt_usage", "udt_* = tn.nspname | t.typname;" PHANTOMDB_DOMAIN_NAME,
         PHANTOMDB_DOMAIN PHANTOMDB_TYPE_OF("d.typbasetype") "where pg_has_role(t.typowner, 'usage')"},
     {13143, "column_column_usage", PHANTOMDB_TABLE_NAME "column_name = a.attname; dependent_column = g.attname",

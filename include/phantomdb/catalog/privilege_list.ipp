@@ -22,6 +22,7 @@ right_set all_rights_of(char kind) {
         case 'n': return rights::of_schemas;
         case 'd': return rights::of_databases;
         case 'f': return rights::of_functions;
+        case 'L': return rights::select | rights::update;
         case 'T': return rights::of_types;
         default: return 0;
     }

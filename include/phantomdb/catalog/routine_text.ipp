@@ -8,6 +8,7 @@
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/schema/implied_types.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -182,7 +183,7 @@ std::string trigger_definition(name_space const& names, schema::table_descriptor
             (i == 0 ? " OF " : ", ") + quote_name(table.columns[static_cast<std::size_t>(trigger.columns[i])].name);
     add(schema::trigger_event::truncate, "TRUNCATE");
     std::string text = (trigger.constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ") +
-                       quote_name(trigger.name) + (trigger.before ? " BEFORE " : " AFTER ") + events + " ON " +
+                       quote_name(trigger.name) + " " + schema::timing_of(table, trigger) + " " + events + " ON " +
                        relation_in_routine_text(names, table, !pretty);
     if (trigger.constraint)
         text.append(trigger.deferrable ? "" : " NOT")

@@ -52,7 +52,7 @@
     X(2608, "pg_depend", "classid oid, objid oid, objsubid int4, refclassid oid, refobjid oid, refobjsubid int4, deptype char", fill_depend) \
     X(3118, "pg_foreign_table", "ftrelid oid, ftserver oid, ftoptions _text", nullptr) \
     X(1417, "pg_foreign_server", "oid oid, srvname name, srvowner oid, srvfdw oid, srvtype text, srvversion text, srvacl _text, srvoptions _text", nullptr) \
-    X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector, partclass oidvector, partcollation oidvector, partexprs text", nullptr) \
+    X(3350, "pg_partitioned_table", "partrelid oid, partstrat char, partnatts int2, partdefid oid, partattrs int2vector, partclass oidvector, partcollation oidvector, partexprs text", fill_partitioned_table) \
     X(12230, "phantomdb_insertion_ordered_tables", "relid oid", fill_insertion_ordered_tables) \
     X(2616, "pg_opclass", "oid oid, opcmethod oid, opcname name, opcnamespace oid, opcdefault bool", fill_opclass) \
     X(12009, "pg_matviews", "schemaname name, matviewname name, matviewowner name, tablespace name, hasindexes bool, ispopulated bool, definition text", fill_matviews)
@@ -90,6 +90,8 @@
     X(3600, "pg_ts_dict", "oid oid, dictname name, dictnamespace oid, dictowner oid, dicttemplate oid, dictinitoption text", fill_ts_dict) \
     X(3601, "pg_ts_parser", "oid oid, prsname name, prsnamespace oid, prsstart regproc, prstoken regproc, prsend regproc, prsheadline regproc, prslextype regproc", fill_ts_parser) \
     X(3764, "pg_ts_template", "oid oid, tmplname name, tmplnamespace oid, tmplinit regproc, tmpllexize regproc", fill_ts_template) \
+    X(2613, "pg_largeobject", "loid oid, pageno int4, data bytea", fill_large_object_pages) \
+    X(2995, "pg_largeobject_metadata", "oid oid, lomowner oid, lomacl _text", fill_large_objects) \
     X(2605, "pg_cast", "oid oid, castsource oid, casttarget oid, castfunc oid, castcontext char, castmethod char", fill_built_in_casts) \
     X(12202, "phantomdb_identity_columns", "attrelid oid, attnum int2, seqrelid oid", fill_identity_columns) \
     X(12206, "phantomdb_updatable_columns", "attrelid oid, attnum int2", fill_updatable_columns) \

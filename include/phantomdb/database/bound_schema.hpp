@@ -238,6 +238,11 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
                 .with_hint("It is " + std::string(detail::words_for(named->type)) + ".");
         }
         schema::require_populated(*table);
+        if (table->is_partitioned()) {
+            throw error(errc::feature_not_supported,
+                        "typed queries are not supported on partitioned table \"" + table->name + "\"")
+                .with_hint("Use SQL for this table, or declare one of its partitions.");
+        }
         if (!table->children.empty()) {  // typed plans read and change one table, and would miss the children's rows
             throw error(errc::feature_not_supported,
                         "table \"" + table->name + "\" has children, which typed queries do not read")

@@ -21,4 +21,12 @@ inline std::string_view row_place(call_context& context, std::string_view key, b
     return context.memory.copy(std::string_view(place).substr(fits ? place.size() - width : 0));
 }
 
+/// Returns the table that stores a row: `tableoid`.
+inline std::int64_t row_table(std::string_view key) {
+    if (key.size() <= schema::id_bytes) raise(errc::invalid_parameter_value, "not the key of a row");
+    std::int64_t id = 0;
+    for (char const byte : key.substr(0, schema::id_bytes)) id = id << 8 | static_cast<unsigned char>(byte);
+    return id;
+}
+
 }  // namespace phantomdb::exec::functions

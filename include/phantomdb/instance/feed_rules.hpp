@@ -17,7 +17,8 @@ inline bool has_replica_key(schema::table_descriptor const& table) {
 }
 
 inline bool can_keep_changes(schema::table_descriptor const& table) {
-    return table.id >= schema::first_user_id && table.filled_by == 0 && !schema::is_temporary(table);
+    return table.id >= schema::first_user_id && table.filled_by == 0 && !schema::is_temporary(table) &&
+           !table.is_partitioned();
 }
 
 /// For a table of the publication's database. It is sent only while it `has_replica_key`.
@@ -42,6 +43,9 @@ inline void heed_publications(schema::catalog const& catalog, schema::table_desc
 inline void set_keep_seconds(schema::catalog const& catalog, schema::table_descriptor& table, std::int64_t seconds) {
     if (seconds < 0 || seconds > std::int64_t{3660} * 86'400)
         throw error(errc::invalid_parameter_value, "keep_changes must be between 0 and ten years");
+    if (seconds != 0 && table.is_partitioned())
+        throw error(errc::feature_not_supported, "keep_changes is not supported on a partitioned table")
+            .with_hint("Set it on the partitions.");
     if (seconds != 0 && !can_keep_changes(table))
         throw error(errc::feature_not_supported, "temporary tables and materialized views cannot keep changes");
     if (seconds == 0 && is_published(catalog, table)) {

@@ -62,6 +62,10 @@ public:
             case function_id::password_salt:
             case function_id::password_salt_rounds:
                 throw error(errc::feature_not_supported, "crypt and gen_salt need a SQL session to run in");
+
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
+#undef X
             case function_id::read_time:
             case function_id::change_position:
             case function_id::await_changes:

@@ -297,6 +297,11 @@ public:
         return true;
     }
 
+    /// Tells statements that wait for a row that it has moved to another table.
+    void note_row_move(std::string_view from, std::string_view to) {
+        erase(row_history::move_notice(++row_moves_, from, to));
+    }
+
     /// Returns whether the snapshot still has a value under a key that the caller has found free.
     bool would_reuse(std::string_view key) const {
         return options_.level != isolation::read_committed && is_freed_since_snapshot(key);

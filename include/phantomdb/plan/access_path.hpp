@@ -131,7 +131,7 @@ constexpr index_facts with_row_key(table_facts const& table, index_facts index, 
         index.ends_with_row_key = true;
     }
     index_facts const& primary = table.indexes[0];
-    if (!index.ends_with_row_key || !primary.primary) return index;
+    if (!index.ends_with_row_key || !primary.primary || table.is_partitioned) return index;
     index.columns.append(primary.columns);
     index.descending.append(primary.descending);
     index.nulls_first.append(primary.nulls_first);

@@ -145,6 +145,7 @@ public:
 
 private:
     constexpr std::optional<priced_access> search_path(std::size_t ordinal, array_view<query::sort_key> order) const {
+        if (table_.is_partitioned && !order.empty()) return std::nullopt;
         auto match = match_search(q, table_, ordinal, source_, conjuncts_, unbound_, takes_any_bound_, order);
         if (node const scan = q.sources[source_].relation;
             match && scan != none && query::is_secured_scan(q.relations[scan])) {
@@ -193,7 +194,7 @@ private:
         if (order.empty()) return match;
         auto const reverse =
             order_of_paths(q, with_row_key(table_, table_.indexes[ordinal]), source_, order, match.fixed);
-        if (!reverse || match.choice.kind == access::path_list) return std::nullopt;
+        if (!reverse || match.choice.kind == access::path_list || table_.is_partitioned) return std::nullopt;
         match.choice.kind = access::ordered_path_range;
         match.choice.reverse = *reverse;
         return match;

@@ -404,7 +404,11 @@ private:
                 made.on = text_.source_name(r.source);
                 break;
             case operator_kind::lock_rows: made.label = "LockRows"; break;
-            case operator_kind::insert: made.label = "Insert"; break;
+            case operator_kind::insert:
+                made.label = r.width == 0                                               ? "Insert"
+                             : query::kind_of_change(r) == query::relation_kind::update ? "Update"
+                                                                                        : "Delete";
+                break;
             case operator_kind::update: made.label = r.reserves ? "Reserve" : "Update"; break;
             case operator_kind::erase: made.label = "Delete"; break;
         }

@@ -257,6 +257,8 @@ protected:
                        p.join != query::join_kind::full_outer && comes_ordered(p.left, keys);
             case operator_kind::table_scan: {
                 if (p.any_of != none || p.access == access::path_range || p.access == access::path_list) return false;
+                if (tables[rel(p.relation).table].is_partitioned && (p.index == none || uses_method(p.access)))
+                    return false;
                 node source = rel(p.relation).source;
                 if (is_search(p.access))
                     return search_has_order(q, tables[rel(p.relation).table], p.index, source, p.access,

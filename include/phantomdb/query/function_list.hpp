@@ -182,6 +182,7 @@
     X(sort_keys, "phantom.sort_keys", (array_of(text), text, boolean), array_of(bytea), 0)\
     X(sort_key_text, "phantom.sort_key_text", (text), text, 0)                \
     X(case_in_locale, "phantom.case_in_locale", (text, text, boolean), text, 0)\
+    X(row_table, "phantom.row_table", (bytea), oid, 0)                        \
     X(row_place, "phantom.row_place", (bytea, boolean, boolean), tid, 0)      \
     X(initcap, "initcap", (text), text, 0)                                    \
     X(text_length, "length", (text), int4, 0)                                 \

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/query/function_advisory_list.hpp>
+#include <phantomdb/query/function_large_object_list.hpp>
 #include <phantomdb/query/function_saga_list.hpp>
 #include <phantomdb/query/function_slot_list.hpp>
 
@@ -67,13 +68,14 @@
     X(pg_has_role, "pg_has_role", (text, text), boolean, stable)                               \
     X(pg_has_role_user, "pg_has_role", (text, text, text), boolean, stable)                    \
     X(pg_has_role_oid, "pg_has_role", (oid, text), boolean, stable)                            \
+    PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)                                                        \
     PHANTOMDB_ADVISORY_FUNCTIONS(X)                                                            \
     X(pg_notify, "pg_notify", (text, text), void_, volatile_ | nonstrict)                      \
     X(pg_notification_queue_usage, "pg_notification_queue_usage", (), float8, volatile_)       \
     X(txid_current, "txid_current", (), int8, stable)                                          \
     X(pg_sleep, "pg_sleep", (float8), void_, volatile_)                                        \
     X(current_schemas, "current_schemas", (boolean), array_of(name), stable)                   \
-    X(pg_partition_ancestors, "pg_partition_ancestors", (regclass), regclass, stable)          \
+    X(pg_get_partition_constraintdef, "pg_get_partition_constraintdef", (oid), text, stable)          \
     X(pg_tablespace_location, "pg_tablespace_location", (oid), text, stable)                   \
     X(pg_get_function_result, "pg_get_function_result", (oid), text, stable)                   \
     X(pg_get_function_arguments, "pg_get_function_arguments", (oid), text, stable)             \

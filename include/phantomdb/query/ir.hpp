@@ -186,7 +186,8 @@ struct relation {
     lock_strength lock = lock_strength::update;
     lock_wait wait = lock_wait::wait;
     conflict_action conflict = conflict_action::fail;
-    bool all = false;  ///< set operations, recursive; update, erase: part of a MERGE; lateral join: see `lateral`
+    /// set operations, recursive; update, erase: part of a MERGE; lateral join: see `lateral`; table: ONLY, which prunes all partitions
+    bool all = false;
     bool lateral =
         false;  ///< join: the right side may use the left side's sources; with `all` it runs for each row anyway
     bool with_ties = false;  ///< limit: FETCH FIRST … WITH TIES
@@ -221,6 +222,12 @@ struct relation {
 };
 
 constexpr bool is_secured_scan(relation const& r) { return r.checks.count != 0 && r.kind == relation_kind::table; }
+
+/// Any change of a view with INSTEAD OF triggers is an `insert`, because it locks no rows. Its `width` holds the kind of the
+/// statement. The `expressions` of an update are the new row followed by the old one, and those of a delete are the old row.
+constexpr relation_kind kind_of_change(relation const& r) {
+    return r.kind == relation_kind::insert && r.width != 0 ? static_cast<relation_kind>(r.width) : r.kind;
+}
 
 /// Whether `r` changes or locks rows that it has found, and so tests them again when others have changed them (plan/recheck.hpp).
 /// A `lock_rows` does so for the `width` topmost of its stack.

@@ -46,6 +46,8 @@ public:
 
     /// Never the same for two catalogs of one process, uncommitted ones included.
     std::uint64_t version() const { return version_; }
+    /// Two catalogs with the same stamp have the same tables. Unlike the version, it also changes during an edit.
+    std::uint64_t tables_stamp() const { return tables_stamp_; }
 
     /// Lookups give null for what is not there.
     database_descriptor const* find_database(std::string_view name) const {
@@ -144,7 +146,7 @@ private:
     template <class... Descriptors>
     static std::tuple<by_id<Descriptors>...> maps_of(kind_list<Descriptors...>);
 
-    std::uint64_t version_ = 0;
+    std::uint64_t version_ = 0, tables_stamp_ = 0;
     decltype(maps_of(catalog_kinds())) objects_;
     paged_map<std::pair<object_id, std::string>, relation_reference, name_order> names_;  ///< by schema and name
     paged_map<object_id, std::vector<object_id>> part_holders_;

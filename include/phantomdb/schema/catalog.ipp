@@ -43,6 +43,7 @@ void catalog_edit::name(object_id schema, std::string const& text, relation_refe
 }
 
 void catalog_edit::take_names(table_descriptor const& table) {
+    made_->tables_stamp_ = ++change_;
     name(table.schema, table.name, {relation_type::table, table.id, 0});
     for (auto const& index : table.indexes) name(table.schema, index.name, {relation_type::index, index.id, table.id});
     each_part_id(table, [&](object_id part) { set_part_holder(part, table.id, true); });
@@ -82,6 +83,7 @@ void catalog_edit::forget_name(object_id schema, std::string const& text, object
 
 void catalog_edit::forget_names(object_id id) {
     if (auto table = made_->table(id)) {
+        made_->tables_stamp_ = ++change_;
         forget_name(table->schema, table->name, id);
         for (auto const& index : table->indexes) forget_name(table->schema, index.name, index.id);
         each_part_id(*table, [&](object_id part) { set_part_holder(part, id, false); });

@@ -166,6 +166,11 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
         for (schema::foreign_key_descriptor& key : t.foreign_keys) a & key.disabled_in_child & key.disabled_in_parent;
     }
     if (version >= 8) a & t.row_security;
+    if (version < 9) return;
+    a & t.partitioned_by & t.partition_key & t.bound;
+    for (schema::index_descriptor& index : t.indexes) a & index.parent_index & index.is_valid;
+    for (schema::foreign_key_descriptor& key : t.foreign_keys) a & key.parent_key;
+    for (schema::trigger_descriptor& trigger : t.triggers) a & trigger.parent_trigger;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -174,6 +179,7 @@ void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
     if (version >= 1) a & v.security_invoker;
     if (version >= 2) a & v.fills & v.security_barrier;
     if (version >= 3) a & v.checks_rows;
+    if (version >= 4) a & v.triggers;
 }
 template <class Archive>
 void serialize(Archive& a, schema::sequence_descriptor& s, unsigned version) {
@@ -223,6 +229,10 @@ void serialize(Archive& a, schema::stray_comment& c, unsigned) {
     a & c.address.object & c.address.system_table & c.address.column & c.text;
 }
 template <class Archive>
+void serialize(Archive& a, schema::cast_descriptor& c, unsigned) {
+    a & c.id & c.source & c.target & c.routine & c.context & c.comment;
+}
+template <class Archive>
 void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     a & d.id & d.name & d.owner & d.comment;
     serialize_access(a, d.access, version);
@@ -231,6 +241,10 @@ void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
     else d.is_template = d.name == "template1";
     if (version >= 4) a & d.stray_comments;
     if (version >= 5) a & d.replication;
+    if (version >= 6) {
+        a & d.casts;
+        for (auto& publication : d.replication.publications) a & publication.via_root;
+    }
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -260,12 +274,12 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 8)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 9)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
-BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 3)
+BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 5)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 6)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 3)
 
 namespace phantomdb::schema {

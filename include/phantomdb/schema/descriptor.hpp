@@ -8,6 +8,7 @@
 
 #include <phantomdb/schema/collation.hpp>
 #include <phantomdb/schema/expression_code.hpp>
+#include <phantomdb/schema/partition_bound.hpp>
 #include <phantomdb/schema/policy_descriptor.hpp>
 #include <phantomdb/schema/replication_descriptor.hpp>
 #include <phantomdb/schema/rights.hpp>
@@ -167,6 +168,8 @@ struct index_descriptor {
     std::vector<std::string> routine_settings{};
     std::vector<routine_body> routine_bodies{};  ///< It has all functions that the index reaches, or none.
     std::vector<std::int16_t> stored_columns{};  ///< The entries hold their values: schema/entry_value.hpp.
+    object_id parent_index = 0;  ///< In a partition, it is the index of the parent that this one is attached to.
+    bool is_valid = true;  ///< It is false for an index ON ONLY a partitioned table, until all partitions have one.
 
     /// Older versions refuse version 3, so they cannot write rows without maintaining the index.
     unsigned archive_version() const {
@@ -238,6 +241,7 @@ struct foreign_key_descriptor {
     bool disabled_in_child = false;   ///< DISABLE TRIGGER ALL on the referencing table: its rows are not checked.
     bool disabled_in_parent = false;  ///< The same on the referenced table: changes of its rows have no consequences.
     std::vector<std::int16_t> cleared_columns{};  ///< those that ON DELETE SET NULL or SET DEFAULT lists; empty: all
+    std::string parent_key{};  ///< In a partition, it names the foreign key of the parent that this one is part of.
 };
 
 /// What CREATE STATISTICS says. Kept with its table, whose owner it belongs to.
@@ -284,9 +288,17 @@ struct table_descriptor {
         shard_by{};  ///< ordinals of the first columns of its key; rows that agree in them share a shard
     table_place place = table_place::anywhere;
     row_security_descriptor row_security{};
+    partition_strategy partitioned_by = partition_strategy::none;  ///< The partitions are the `children`.
+    index_descriptor partition_key{};  ///< It is computed like an index, but has no ID, name or entries.
+    std::optional<partition_bound> bound{};
+    bool is_view = false;  ///< It stands for a view with triggers, and is in no catalog: schema/view_triggers.hpp.
+
+    bool is_partitioned() const { return partitioned_by != partition_strategy::none; }
+    bool is_partition() const { return bound.has_value(); }
 
     /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
     unsigned archive_version() const {
+        if (is_partitioned() || is_partition()) return 9;
         if (row_security.is_used()) return 8;
         for (foreign_key_descriptor const& key : foreign_keys) {
             if (key.disabled_in_child || key.disabled_in_parent) return 7;
@@ -341,8 +353,10 @@ struct view_descriptor {
     object_id fills = 0;  ///< the table whose materialized query or policy this is; then no name finds this view
     bool security_barrier = false;  ///< conditions of its readers see no row that it leaves out
     check_option checks_rows = check_option::none;
+    std::vector<trigger_descriptor>
+        triggers{};  ///< They are sorted by name. INSTEAD OF is stored as BEFORE … FOR EACH ROW.
 
-    unsigned archive_version() const { return checks_rows == check_option::none ? 2 : 3; }
+    unsigned archive_version() const { return !triggers.empty() ? 4 : checks_rows == check_option::none ? 2 : 3; }
 };
 
 struct sequence_descriptor {
@@ -430,6 +444,16 @@ struct extension_descriptor {
     std::string comment;
 };
 
+/// What CREATE CAST says. It is kept with its database.
+struct cast_descriptor {
+    object_id id = 0;
+    sql_type source{}, target{};
+    object_id routine = 0;  ///< It is 0 for WITH INOUT.
+    char context = 'e';     ///< As in `pg_cast.castcontext`: explicit, assignment or implicit.
+    std::string comment{};
+};
+inline constexpr object_id pg_cast_id = 2605;
+
 /// The key of a row of pg_description.
 struct comment_address {
     object_id object = 0, system_table = 0;
@@ -461,6 +485,14 @@ struct database_descriptor {
     std::int32_t connection_limit = -1;  ///< sessions at a time; -1: any number
     std::vector<stray_comment> stray_comments{};
     replication_descriptor replication{};
+    std::vector<cast_descriptor> casts{};
+
+    unsigned archive_version() const {
+        for (publication_descriptor const& publication : replication.publications) {
+            if (publication.via_root) return 6;
+        }
+        return casts.empty() ? 5 : 6;
+    }
 };
 
 /// That a role belongs to another one. Kept with the member.

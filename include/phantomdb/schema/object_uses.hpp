@@ -150,6 +150,7 @@ inline void add_own_uses(std::set<object_id>& uses, ts_configuration_descriptor 
 inline void add_own_uses(std::set<object_id>& uses, view_descriptor const& view) {
     uses.insert(view.uses.begin(), view.uses.end());
     add_types(uses, view.columns);
+    for (auto const& trigger : view.triggers) uses.insert(trigger.routine);
 }
 inline void add_own_uses(std::set<object_id>& uses, sequence_descriptor const& sequence) {
     uses.insert(sequence.owner_table);
@@ -165,6 +166,9 @@ inline void add_own_uses(std::set<object_id>& uses, database_descriptor const& d
     for (auto const& extension : database.extensions) {
         if (extension.schema != pg_catalog_id) uses.insert(extension.schema);
     }
+    for (auto const& cast : database.casts)
+        uses.insert({cast.routine, object_of_type(declared_type{cast.source}.used_type()),
+                     object_of_type(declared_type{cast.target}.used_type())});
 }
 inline void add_own_uses(std::set<object_id>& uses, role_descriptor const& role) {
     for (auto const& one : role.member_of) uses.insert({one.role, one.grantor});

@@ -27,6 +27,7 @@ struct publication_descriptor {
     bool all_tables = false;
     std::vector<std::uint32_t> tables;  ///< may name dropped ones
     std::string kinds = "IUDT";         ///< the letters of `exec::change_kind` that are sent
+    bool via_root = false;  ///< This is `publish_via_partition_root`. It is stored behind the database's other fields.
 
     template <class Archive>
     void serialize(Archive& a, unsigned) {

@@ -29,6 +29,8 @@ inline constexpr object_id sagas_id = 10;
 inline constexpr object_id shard_map_id = 12;
 /// Logical replication slots (table/feed/slot_records.hpp).
 inline constexpr object_id replication_slots_id = 13;
+/// Large objects (sql/large_objects/store.hpp).
+inline constexpr object_id large_objects_id = 14;
 
 /// Appends an id as it begins a key.
 inline void append_id(std::string& key, object_id id) {

@@ -122,9 +122,10 @@ struct table_layout {
 
     std::shared_ptr<table_descriptor const> table;
     codec::row_layout rows;
-    std::vector<index> indexes;     ///< in the order of the descriptor
-    std::vector<key_part> row_key;  ///< empty: rows are numbered
-    row_order order;                ///< for who reads rows by columns in another order
+    std::vector<index> indexes;      ///< in the order of the descriptor
+    std::vector<key_part> row_key;   ///< empty: rows are numbered
+    row_order order;                 ///< for who reads rows by columns in another order
+    bool in_partition_tree = false;  ///< The table is partitioned, or a partition.
 
     explicit table_layout(std::shared_ptr<table_descriptor const> described);
 

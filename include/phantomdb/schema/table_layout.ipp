@@ -26,6 +26,7 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
         indexes.back().stored_rows = codec::make_row_layout(types);
     }
     if (auto const* primary = table->primary_key()) row_key = key_parts(*table, *primary);
+    in_partition_tree = table->is_partitioned() || table->is_partition();
 }
 
 datum value_of_label(enum_type const& type, std::string_view label) {

@@ -23,7 +23,7 @@ inline bool is_referable(table_descriptor const& table, index_descriptor const& 
     for (index_key const& key : index.keys) {
         if (key.column < 0 || !compares_as(key, table.columns[static_cast<std::size_t>(key.column)])) return false;
     }
-    return index.unique && !index.is_partial() && !index.deferrable;
+    return index.unique && index.is_valid && !index.is_partial() && !index.deferrable;
 }
 
 /// Of several over the same columns the oldest; null if `target` has none. `target` is the table that `key` refers to.

@@ -22,6 +22,8 @@ struct trigger_descriptor {
     std::vector<std::string> arguments;
     std::string old_table, new_table;  ///< names of the transition tables; empty: none
     std::string comment;
+    std::uint32_t parent_trigger =
+        0;  ///< In a partition, it is the trigger that this one is a copy of. The table stores it.
 
     bool is_for(trigger_event event) const { return (events & static_cast<std::uint8_t>(event)) != 0; }
     /// `as_replica`: session_replication_role is `replica`.

@@ -74,6 +74,7 @@ private:
     bool attempt(Step step);
     /// One message of the extended protocol.
     void check_deadline();
+    void call_function(std::string_view body);
     void step(void (conversation::*action)(std::string_view), std::string_view body);
     void query(std::string_view body);
     void run_replication(std::string_view text, wire_sink& sink);

@@ -139,7 +139,7 @@ void conversation::handle(frame const& message) {
         case frontend::close: return step(&conversation::close, message.body);
         case frontend::flush: return channel_.flush();
         case frontend::function_call:
-            report(error(errc::feature_not_supported, "the function call protocol is not supported"));
+            if (!attempt([&] { call_function(message.body); })) session_.fail();
             return ready();
         default: return;  // the rest of a COPY that failed
     }

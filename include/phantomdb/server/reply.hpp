@@ -110,6 +110,7 @@ public:
     void row_description(std::vector<sql::result_column> const& columns, std::vector<std::int16_t> const& formats);
     void copy_start(sql::copy_request const& request);
     void copy_data(std::string_view piece);
+    void function_result(std::optional<std::string_view> bytes);
 
     void failure(error const& what, error_severity severity = error_severity::error);
     void notice(sql::notice const& what);

@@ -128,6 +128,13 @@ void reply_buffer::copy_data(std::string_view piece) {
     end(start);
 }
 
+void reply_buffer::function_result(std::optional<std::string_view> bytes) {
+    auto const start = begin('V');
+    int32(bytes ? static_cast<std::uint32_t>(bytes->size()) : UINT32_MAX);
+    raw(bytes.value_or(""));
+    end(start);
+}
+
 void reply_buffer::failure(error const& what, error_severity severity) {
     std::string_view const word = severity == error_severity::fatal ? "FATAL" : "ERROR";
     auto const start = begin('E');

@@ -93,6 +93,7 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
     writer_surroundings const& with = real.surroundings();
     bool const is_exclusive = with.exclusive != nullptr && with.exclusive->contains(layout.table->id);
     if (!layout.table->triggers.empty() || (is_exclusive && layout.table->foreign_keys.empty())) return;
+    if (layout.table->is_partitioned()) return;  // Its leaves must be locked before their rows.
     if (count == 1 && !with.transaction.is_remote()) return;
     // The first pass takes unread rows for absent, and so does not lock them as parents. The second pass has read them.
     for (int pass = 1;; ++pass) {

@@ -19,6 +19,7 @@
 #include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
 #include <phantomdb/table/index/index_method.hpp>
+#include <phantomdb/table/partition_writer.hpp>
 #include <phantomdb/table/relation_usage.hpp>
 #include <phantomdb/table/remote_counters.hpp>
 #include <phantomdb/table/request_meter.hpp>
@@ -41,6 +42,8 @@
 
 namespace phantomdb::exec {
 
+struct partition_cache;
+
 /// Layouts of the tables of a catalog, made when first asked for and kept as long as the table is the same. Not thread-safe.
 class layout_cache {
 public:
@@ -51,6 +54,7 @@ public:
     }
 
     index_rows indexed;
+    std::shared_ptr<partition_cache> partitions;  ///< See `partition_tree::of`.
 
 private:
     std::map<schema::object_id, std::shared_ptr<schema::table_layout const>> layouts_;
@@ -91,6 +95,10 @@ public:
 
     /// Adds a row; gives its key, borrowed until the next call. 23502, 23505.
     std::string_view insert(schema::table_layout const& layout, schema::row_reference row) {
+        return layout.in_partition_tree ? insert_in_tree(layout, row) : insert_stored(layout, row);
+    }
+    /// Does the same in a table that stores rows, without testing the bounds of a partition.
+    std::string_view insert_stored(schema::table_layout const& layout, schema::row_reference row) {
         request_meter const meter;
         refuse_nulls(layout, row);
         make_row_key(layout, row);
@@ -122,6 +130,7 @@ public:
     };
     std::optional<conflict> find_conflict(schema::table_layout const& layout, schema::row_reference row,
                                           std::optional<std::size_t> index = std::nullopt) {
+        if (layout.table->is_partitioned()) return conflict_in_partitions(layout, row, index);
         refuse_nulls(layout, row);
         for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
             auto const& one = layout.indexes[i];
@@ -154,6 +163,11 @@ public:
     /// Where there is an `is_outdated`, it may set that instead, and change nothing.
     std::string_view update(schema::table_layout const& layout, std::string_view key, schema::row_reference before,
                             schema::row_reference after, bool* is_outdated = nullptr) {
+        return layout.in_partition_tree ? update_in_tree(layout, key, before, after, is_outdated)
+                                        : update_stored(layout, key, before, after, is_outdated);
+    }
+    std::string_view update_stored(schema::table_layout const& layout, std::string_view key,
+                                   schema::row_reference before, schema::row_reference after, bool* is_outdated) {
         request_meter const meter;
         refuse_nulls(layout, after);
         bool locks = !is_exclusive(layout);
@@ -206,7 +220,8 @@ public:
                 continue;
             }
             bool const is_own = reference.referenced_table == layout.table->id;  // and may get another key yet
-            check_reference(layout, reference, after, row_key_, is_own || with_.several_changes);
+            check_reference(layout, reference, after, row_key_,
+                            is_own || with_.several_changes || layout.in_partition_tree);
         }
         if (with_.usage) ++counted(layout, meter).updated;
         if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, &after, turn());
@@ -222,6 +237,7 @@ public:
     }
     /// The same, but it returns false and changes nothing in the place of throwing statement_restart.
     bool try_erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before) {
+        if (layout.table->is_partitioned()) return partition_writer(*this, layout.table->id).try_erase(key, before);
         request_meter const meter;
         bool locks = !is_exclusive(layout);
         std::string const old_key(key);
@@ -313,6 +329,12 @@ public:
         if (layout.table->triggers.empty()) return nullptr;
         if (!with_.triggers) refuse_triggers(*layout.table);
         return with_.triggers;
+    }
+    /// Calls `trigger_events::before_row` for the table that stores the row. `triggers_of` must not be null.
+    bool before_row(schema::table_layout const& layout, std::string_view key, schema::row_reference const* before,
+                    proposed_row const* after) {
+        if (!layout.table->is_partitioned()) return with_.triggers->before_row(layout, key, before, after);
+        return partition_writer(*this, layout.table->id).before_row(key, before, after);
     }
     bool has_nested_statements() const { return with_.triggers && with_.triggers->has_nested_statements(); }
     /// The place of what is queued now among the checks of the statement.
@@ -515,6 +537,25 @@ private:
                                                      schema::row_reference row);
     void run_exclusion(pending_check const& check, schema::table_layout const& layout);
 
+    // --- partitions, in partition_writer.ipp and partition_references.ipp
+    friend class partition_writer;
+    std::string_view insert_in_tree(schema::table_layout const& layout, schema::row_reference row);
+    std::string_view update_in_tree(schema::table_layout const& layout, std::string_view key,
+                                    schema::row_reference before, schema::row_reference after, bool* is_outdated);
+    std::optional<conflict> conflict_in_partitions(schema::table_layout const& layout, schema::row_reference row,
+                                                   std::optional<std::size_t> index);
+    /// Returns a foreign key to a partitioned table as one to the leaf that would hold the row's target.
+    std::optional<schema::foreign_key_descriptor> key_to_leaf(schema::table_layout const& child,
+                                                              schema::foreign_key_descriptor const& key,
+                                                              schema::row_reference row) const;
+    void note_ancestor_change(schema::table_layout const& partition, schema::row_reference before,
+                              schema::row_reference const* after);
+    std::vector<std::pair<std::string, std::string>> referring_in_partitions(schema::table_layout const& child,
+                                                                             schema::foreign_key_descriptor const& key,
+                                                                             schema::table_layout const& parent,
+                                                                             schema::row_reference parent_row,
+                                                                             std::size_t most) const;
+
     // --- foreign keys, in references.ipp
     /// Locks the target. With `lock_wait::skip`, false also where that would have to wait.
     bool has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
@@ -548,7 +589,7 @@ private:
     }
 
     writer_surroundings with_;
-    bool has_reused_row_key_ = false;
+    bool has_reused_row_key_ = false, is_moving_row_ = false;
     std::string row_key_, entry_key_, other_key_, row_bytes_;
     std::vector<bool> changed_;
     std::shared_ptr<row_numbers::counter> counter_;

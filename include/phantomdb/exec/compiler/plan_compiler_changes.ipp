@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/operators/changes.hpp>
+#include <phantomdb/exec/vector/operators/instead_rows.hpp>
 #include <phantomdb/exec/vector/operators/lock_rows.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 
@@ -42,6 +43,8 @@ claimed_table plan_compiler::claimed_by(query::relation const& r, output_layout 
 row_recheck plan_compiler::recheck_of(query::relation const& r, output_layout const& in) {
     row_recheck recheck;
     recheck.bindings = &tables_;
+    recheck.has_partitions =
+        std::ranges::any_of(tables_, [](table_binding const& table) { return table.partitions != nullptr; });
     query::relation const* member = &r;
     for (node count = r.kind == query::relation_kind::lock_rows ? r.width : 1; count > 0; --count) {
         require_compilable(query::has_recheck(*member), "a stack of row locks is interrupted");
@@ -109,6 +112,13 @@ compiled plan_compiler::changing(node number) {
 
     switch (p.kind) {
         case operator_kind::insert: {
+            if (layout_of_table()->table->is_view) {
+                output_layout const columns = columns_of_source(r.source);
+                return {detail::erased<instead_rows>(
+                            number, std::move(child.run), layout_of_table(), query::kind_of_change(r),
+                            row_of(q_.list(r.expressions), child.layout), guards_after(0), columns.types),
+                        columns};
+            }
             insert_rows made;
             made.layout = layout_of_table();
             made.values = row_of(q_.list(r.expressions), child.layout);
@@ -145,6 +155,7 @@ compiled plan_compiler::changing(node number) {
                        !made.rules.generated.empty();
             });
             made.merges = r.all;
+            made.moves_rows |= made.layout->table->is_partitioned();
             if (r.reserves && made.rules.guards.empty()) made.reservable = reservation_rules(made.layout);
             made.child = std::move(child.run);
             return {erase_type(std::move(made), number), changed_layout()};

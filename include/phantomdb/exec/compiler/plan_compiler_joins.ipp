@@ -8,6 +8,7 @@
 #include <phantomdb/exec/vector/operators/apply_join.hpp>
 #include <phantomdb/exec/vector/operators/domain_join.hpp>
 #include <phantomdb/exec/vector/operators/system_lookup.hpp>
+#include <phantomdb/exec/vector/partition_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/probe_keys.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
@@ -28,8 +29,11 @@ inline std::int64_t nanoseconds_now() {
 }
 
 /// The rows of an index lookup, decoded column by column into the joiner's output.
+template <class Reader>
 struct chunk_lookup {
-    table_reader reader;
+    static constexpr bool is_partitioned = std::is_same_v<Reader, pruned_reader>;
+
+    Reader reader;
     dynamic_bounds bounds;
     std::vector<std::size_t> columns;
     node plan_node;
@@ -52,6 +56,7 @@ struct chunk_lookup {
     };
 
     void prepare(dynamic_context& context, chunk const& unit) {
+        if constexpr (is_partitioned) reader.prepare(context);
         bounds.prepare(context, unit);
         if (listed) listed->prepare(context, unit);
         visited = 0;
@@ -59,17 +64,18 @@ struct chunk_lookup {
     template <class F>
     void visit(dynamic_context& context, chunk_row const& row, F&& f) {
         if (!listed) {
-            ahead.before(visited++, row.rows->count, context.shared.view, reader,
-                         [&](std::size_t i) { return bounds.at(row.rows->row(i)); });
+            if constexpr (!is_partitioned)
+                ahead.before(visited++, row.rows->count, context.shared.view, reader,
+                             [&](std::size_t i) { return bounds.at(row.rows->row(i)); });
             return void(visit_span(context, row, f));
         }
         std::vector<datum> const& values = listed->at(row.number);
-        auto const bounds_of = [&](std::size_t i) {
+        [[maybe_unused]] auto const bounds_of = [&](std::size_t i) {
             return bounds.one_of = nullable_datum{values[i]}, bounds.at(row.number);
         };
         for (std::size_t i = 0; i < values.size(); ++i) {
             context.call.check_cancelled();
-            ahead.before(i, values.size(), context.shared.view, reader, bounds_of);
+            if constexpr (!is_partitioned) ahead.before(i, values.size(), context.shared.view, reader, bounds_of);
             bounds.one_of = nullable_datum{values[i]};
             if (visit_span(context, row, f) == flow_signal::stop) return;
         }
@@ -111,7 +117,7 @@ struct chunk_lookup {
             explained->nanoseconds += weight * spent;
             explained->startup_nanoseconds += weight * (met == 0 ? spent : startup);
         }
-        if (context.shared.usage == nullptr) return signal;
+        if (is_partitioned || context.shared.usage == nullptr) return signal;
         relation_usage& here = counted.of(*context.shared.usage, reader.counted_as());
         ++here.scans;
         here.rows_read += met;
@@ -244,12 +250,17 @@ compiled plan_compiler::looked_up(node number, compiled left) {
         rows.counted_node = p.right;
         return join_with(std::move(rows));
     }
-    detail::chunk_lookup lookup{reader_of(inner), bounds_of(inner, left.layout), std::move(ordinals), p.right};
-    if (inner.any_of != none) {
-        auto const [list, column] = plan::listed_values(q_, inner.any_of, table.source);
-        lookup.listed.emplace(row_of(list.values, left.layout), list.in_array, column);
-    }
-    return join_with(std::move(lookup));
+    auto const look_up_with = [&]<class Reader>(Reader reader) {
+        detail::chunk_lookup<Reader> lookup{std::move(reader), bounds_of(inner, left.layout), std::move(ordinals),
+                                            p.right};
+        if (inner.any_of != none) {
+            auto const [list, column] = plan::listed_values(q_, inner.any_of, table.source);
+            lookup.listed.emplace(row_of(list.values, left.layout), list.in_array, column);
+        }
+        return join_with(std::move(lookup));
+    };
+    if (tables_[table.table].partitions) return look_up_with(reader_of_partitions(inner, false));
+    return look_up_with(reader_of(inner));
 }
 
 compiled plan_compiler::paired(node number, compiled left, compiled right) {

@@ -16,6 +16,7 @@
 #include <phantomdb/exec/vector/operators/set_operation.hpp>
 #include <phantomdb/exec/vector/operators/sources.hpp>
 #include <phantomdb/exec/vector/operators/system_lookup.hpp>
+#include <phantomdb/exec/vector/partition_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
@@ -155,8 +156,8 @@ compiled plan_compiler::scan(node number) {
     } else {
         using operation = table_scan<table_reader, dynamic_bounds, stored_chunks>;
         dynamic_bounds bounds = binding.produce ? dynamic_bounds() : bounds_of(p, {});
-        bool const bounded =
-            binding.produce || p.any_of != none || bounds.equal.size() != 0 || bounds.lower || bounds.upper;
+        bool const bounded = binding.produce || binding.partitions || p.any_of != none || bounds.equal.size() != 0 ||
+                             bounds.lower || bounds.upper;
         for (node c : plan_.list(p.filter)) {
             bool const is_guard =
                 plan::uses(q_, c).within({}) && !plan::is_volatile(q_, c) && !plan::has_subquery(q_, c);
@@ -165,6 +166,10 @@ compiled plan_compiler::scan(node number) {
         if (binding.produce) {
             made.run = detail::erased<keyed_system_scan>(number, lookup_of_system_table(p, {}, layout),
                                                          std::move(bounds), layout.types);
+        } else if (binding.partitions) {
+            auto partitions = scan_of_partitions(p, std::move(bounds), true);
+            made.scan = &partitions->rows;
+            made.run = any_operator(std::move(partitions), number);
         } else if (inside_ != nullptr && is_cut(number)) {
             made = scan_of_piece(number, std::move(bounds));
         } else if (p.any_of == none) {

@@ -17,7 +17,7 @@ public:
         : map_(map), tables_(tables) {}
 
     kind place_of(query::node table, query::node index) const override {
-        if (tables_[table].produce) return kind::elsewhere;
+        if (tables_[table].produce || tables_[table].partitions) return kind::elsewhere;
         schema::table_layout const& layout = *tables_[table].layout;
         bool const is_secondary = index != query::none && !layout.indexes[index].primary;
         if (is_secondary && layout.table->indexes[index].needs_session()) return kind::elsewhere;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/exec/vector/any_operator.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
+#include <phantomdb/plan/facts.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/schema/table_layout.hpp>
@@ -27,11 +28,17 @@ struct system_key {
 /// Appends the rows that have the key, or without a key all rows, with every column of the descriptor.
 using row_producer = std::function<void(tuple_store&, system_key const*)>;
 
+class partition_tree;
+
 /// Where the rows of one of a statement's tables come from.
 struct table_binding {
     std::shared_ptr<schema::table_layout const> layout;
     row_producer produce;                    ///< Only system tables have one.
     std::vector<std::size_t> key_columns{};  ///< A system table has one for each index that the planner sees.
+    std::shared_ptr<partition_tree const>
+        partitions{};  ///< Only a partitioned table has one, and `layout` is that of the tree.
+    std::shared_ptr<plan::index_expressions const>
+        partition_keys{};  ///< It recognizes `partition_tree::key_expressions`.
 };
 
 /// Returns the transaction of a cursor. A transaction that a program lends to its session may move between two fetches.

@@ -19,6 +19,9 @@
 
 namespace phantomdb::exec {
 
+struct partition_scan;
+struct pruned_reader;
+struct pruning_predicates;
 struct system_lookup;
 
 using query::node;
@@ -134,6 +137,8 @@ public:
     void read_by_cursor(transaction_source transaction);
     /// What runs on a piece, and gives `columns` (source, column); null: those that the operators being compiled read.
     fragment_operators operators_of(plan::fragment const& fragment, std::vector<std::pair<node, node>> const* columns);
+    /// Returns the leaves that remain for a scan after pruning by constants and parameters, for EXPLAIN.
+    std::set<std::uint32_t> planned_partitions(plan::plan_node p, dynamic_context& context);
 
 private:
     friend struct expression_builder;
@@ -198,6 +203,13 @@ private:
     table_reader reader_of(plan::plan_node const& p) const;
     stored_chunks chunks_of(output_layout const& layout, node source) const;
     void find_needed_columns();
+
+    // partitions (plan_compiler_partitions.ipp)
+    void add_pruning(query::relation const& scan, node predicate, bool uses_outer_rows, pruning_predicates& into);
+    /// Only a scan that `is_standalone` keeps an order, and prunes by outer rows and subqueries. That of a lookup join does not.
+    pruned_reader reader_of_partitions(plan::plan_node const& p, bool is_standalone);
+    std::unique_ptr<partition_scan> scan_of_partitions(plan::plan_node const& p, dynamic_bounds bounds,
+                                                       bool is_standalone);
 
     // side effects (plan_compiler_effects.ipp)
     /// Makes `child` give its rows one by one.

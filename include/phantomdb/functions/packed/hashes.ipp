@@ -2,30 +2,19 @@
 #pragma once
 
 #include <phantomdb/functions/packed/registry.hpp>
-#include <phantomdb/functions/postgres_hash.hpp>
+#include <phantomdb/functions/typed_hash.hpp>
 
 namespace phantomdb::packed {
 
 namespace {
 
 template <type_id Type>
-std::uint64_t seeded_hash(datum value, std::int64_t signed_seed) {
-    auto const seed = static_cast<std::uint64_t>(signed_seed);
-    if constexpr (physical_of(Type) == physical::integer) {
-        return postgres_hash::of(value.i, seed);
-    } else {
-        std::string_view const bytes = value.t;
-        return postgres_hash::of(Type == type_id::bpchar ? bytes.substr(0, bytes.find_last_not_of(' ') + 1) : bytes,
-                                 seed);
-    }
-}
-
-template <type_id Type>
 void add_hash(registry& all, std::string_view name, std::string_view extended_name) {
     all.add(name, {Type}, type_id::int4,
-            [](call in) { return std::int64_t{static_cast<std::int32_t>(seeded_hash<Type>(in[0], 0))}; });
-    all.add(extended_name, {Type, type_id::int8}, type_id::int8,
-            [](call in) { return static_cast<std::int64_t>(seeded_hash<Type>(in[0], in.integer(1))); });
+            [](call in) { return std::int64_t{static_cast<std::int32_t>(postgres_hash_of(Type, in[0], 0))}; });
+    all.add(extended_name, {Type, type_id::int8}, type_id::int8, [](call in) {
+        return static_cast<std::int64_t>(postgres_hash_of(Type, in[0], static_cast<std::uint64_t>(in.integer(1))));
+    });
 }
 
 }  // namespace
@@ -40,6 +29,11 @@ void add_hashes(registry& all) {
     add_hash<type_id::oid>(all, "hashoid", "hashoidextended");
     add_hash<type_id::time>(all, "time_hash", "time_hash_extended");
     add_hash<type_id::timestamp>(all, "timestamp_hash", "timestamp_hash_extended");
+    add_hash<type_id::float4>(all, "hashfloat4", "hashfloat4extended");
+    add_hash<type_id::float8>(all, "hashfloat8", "hashfloat8extended");
+    add_hash<type_id::numeric>(all, "hash_numeric", "hash_numeric_extended");
+    add_hash<type_id::uuid>(all, "uuid_hash", "uuid_hash_extended");
+    add_hash<type_id::interval>(all, "interval_hash", "interval_hash_extended");
 }
 
 }  // namespace phantomdb::packed

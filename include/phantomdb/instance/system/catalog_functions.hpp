@@ -7,6 +7,7 @@
 #include <phantomdb/catalog/function_ids.hpp>
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/catalog/operator_text.hpp>
+#include <phantomdb/catalog/partition_text.hpp>
 #include <phantomdb/catalog/text_search_names.hpp>
 #include <phantomdb/catalog/valueless_types.hpp>
 #include <phantomdb/catalog/yielding_types.hpp>
@@ -91,11 +92,15 @@ public:
             case function_id::pg_get_function_result:
             case function_id::pg_get_function_arguments:
             case function_id::pg_get_function_identity_arguments: return function_text(which);
-            // There are no partitions or rules to describe.
-            case function_id::pg_partition_ancestors:
+            // There are no rules to describe.
             case function_id::pg_get_ruledef:
-            case function_id::pg_get_ruledef_pretty:
-            case function_id::pg_get_partkeydef: return nullable_datum{};
+            case function_id::pg_get_ruledef_pretty: return nullable_datum{};
+            case function_id::pg_get_partkeydef: {
+                auto const table = catalog_.table(oid(0));
+                if (!table || !table->is_partitioned()) return nullable_datum{};
+                return made(partition_text(catalog_, *table, context_.settings, visibility()).key());
+            }
+            case function_id::pg_get_partition_constraintdef: return partition_constraint();
             case function_id::pg_get_statisticsobjdef:
             case function_id::pg_get_statisticsobjdef_columns: return statistics_text(which);
             case function_id::pg_statistics_obj_is_visible: return statistics_visible();
@@ -123,6 +128,19 @@ public:
     }
 
 private:
+    nullable_datum partition_constraint() {
+        std::string predicate;
+        for (auto table = catalog_.table(oid(0)); table && table->is_partition();) {
+            auto parent = schema::partition_parent(catalog_, *table);
+            predicate = partition_text::joined(
+                {partition_text(catalog_, *parent, context_.settings, visibility()).constraint(*table->bound),
+                 predicate},
+                " AND ");
+            table = std::move(parent);
+        }
+        return predicate.empty() ? nullable_datum{} : made(predicate);
+    }
+
     nullable_datum serial_sequence() {
         auto found = find(text(0));
         if (auto const view = found ? catalog_.view(found->id) : nullptr) {

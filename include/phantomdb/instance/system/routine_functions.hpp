@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/instance/system/call.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 
 #include <optional>
 #include <string>
@@ -65,7 +66,12 @@ private:
     }
 
     std::optional<nullable_datum> of_trigger(function_id which) {
-        for (auto const& [id, table] : catalog_.tables_with_part(oid(0))) {
+        auto relations = catalog_.tables_with_part(oid(0));
+        for (auto view = catalog_.views().begin(); relations.empty() && view != catalog_.views().end(); ++view) {
+            if (std::ranges::count(view->second->triggers, oid(0), &schema::trigger_descriptor::id) > 0)
+                relations.emplace_back(view->first, schema::as_table(*view->second));
+        }
+        for (auto const& [id, table] : relations) {
             for (schema::trigger_descriptor const& trigger : table->triggers) {
                 if (trigger.id != oid(0)) continue;
                 if (which == function_id::obj_description) return unless_empty(trigger.comment);

@@ -60,7 +60,8 @@ struct bind_context {
     std::function<std::vector<value>(std::string_view cursor, schema::table_descriptor const&)> cursor_key{};
     /// The statement gets the policies of this role. It is 0 where a statement is only analyzed, or checks rows for DDL.
     schema::object_id policy_role = 0;
-    bool refuses_policies = false;  ///< `row_security` is off.
+    bool refuses_policies = false;       ///< `row_security` is off.
+    bool ignores_view_triggers = false;  ///< A change of a view binds only if the view is automatically updatable.
 };
 
 /// What a name of the statement's text stands for, wherever its tables get other columns.
@@ -131,6 +132,7 @@ struct bound_statement {
     schema::object_id policy_role = 0;      ///< A statement that uses row-level security is valid for this role alone.
     std::vector<bound_call> calls;          ///< inner ones first
     std::vector<bound_operator> operators;  ///< likewise
+    std::vector<schema::object_id> casts;   ///< The statement uses these casts of the catalog.
     bool changes_descriptions = false;      ///< UPDATE or DELETE of pg_description: sql/define/descriptions.hpp runs it
     std::vector<document_request> document_requests;
 };

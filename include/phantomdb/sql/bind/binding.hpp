@@ -111,6 +111,9 @@ private:
     bind_context const& context_;
     std::string_view text_;  ///< the script the nodes come from
     bool positions_ = true;  ///< false while stored text is bound: its places mean nothing to the user
+    std::vector<node> const* inlined_arguments_ = nullptr;  ///< They stand for $1, $2, … within the body of a function.
+    int inlined_calls_ = 0;
+    bool binds_policies_ = false;
     bound_statement made_;
     query::query_builder& q_;
     std::vector<origin> origins_;     ///< parallel to `q_.columns`
@@ -377,6 +380,13 @@ private:
     node routine_call(ast e, std::vector<node> const& operands, bool is_call_statement = false);
     node overload_call(pl::overload& match, ast e, std::vector<node> const& operands, std::int64_t location);
     node routine_scan(node called, std::vector<result_column> const& columns);
+    std::optional<node> user_cast(node e, sql_type to, coercion how);
+    class routine_inliner;
+    node inlined_value(node call);
+    void inline_rows(bound_rows& scan, node call);
+    void discard_call(node call);
+    /// Whether names are looked up with the privileges of the session's role, unlike those of stored text.
+    bool is_callers_text() const { return positions_ || inlined_arguments_ != nullptr; }
     bound_rows call_statement(ast statement);
     node collected_inputs(ast e, std::vector<node> inputs);
 
@@ -548,6 +558,8 @@ private:
 
     // bind_changed_view
     schema::relation_reference below_views(schema::relation_reference relation, std::string_view verb);
+    scope_item changed_item(shared_table const& table, ast range, std::string const& name, schema::right_set rights);
+    void pass_rows_to_triggers(node change, std::size_t width);
     scope_item through_views(scope_item row, std::vector<node>* where);
     int changed_column(schema::table_descriptor const& table, std::string_view name) const;
     std::vector<std::size_t> insertable_columns() const;
@@ -597,10 +609,12 @@ public:
         : owner_(owner),
           text_(std::exchange(owner.text_, text)),
           positions_(std::exchange(owner.positions_, false)),
+          inlined_arguments_(std::exchange(owner.inlined_arguments_, nullptr)),
           scope_(std::exchange(owner.scope_, nullptr)),
           first_(owner.q_.expressions.size()) {}
     ~stored_text() {
         owner_.text_ = text_, owner_.positions_ = positions_, owner_.scope_ = scope_;
+        owner_.inlined_arguments_ = inlined_arguments_;
         for (std::size_t i = first_; i < owner_.q_.expressions.size(); ++i) owner_.q_.expressions[i].position = 0;
     }
     stored_text(stored_text const&) = delete;
@@ -610,6 +624,7 @@ private:
     binding& owner_;
     std::string_view text_;
     bool positions_;
+    std::vector<node> const* inlined_arguments_;
     scope* scope_;
     std::size_t first_;
 };

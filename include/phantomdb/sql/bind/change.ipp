@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/schema/materialized.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 
@@ -24,6 +25,7 @@ binding::shared_table binding::changed_table(ast range, std::string_view verb) {
     std::string name(range.text("relname"));
     schema::relation_reference found = find_relation(range);
     if (found.type == schema::relation_type::view) found = below_views(found, verb);
+    if (found.type == schema::relation_type::view) return schema::table_or_view(*context_.names.catalog, found.id);
     if (found.type != schema::relation_type::table) {
         throw error(errc::wrong_object_type,
                     "cannot change " + std::string(found.type == schema::relation_type::index ? "index" : "sequence") +
@@ -114,6 +116,11 @@ void binding::add_guard(node change, query::guard_phase phase, std::string const
 bound_rows binding::changed(node change, shared_table const& table, std::string name, std::vector<scope_item> others,
                             ast_list returning) {
     if (rel(change).kind != relation_kind::erase) add_constraints(change, table);
+    if (table->is_view && rel(change).kind != relation_kind::insert)
+        pass_rows_to_triggers(change, table->columns.size());
+    if (table->is_view && !others.empty() && !returning.empty())
+        throw error(errc::feature_not_supported,
+                    "RETURNING with FROM or USING is not supported on a view with INSTEAD OF triggers");
     note_changed_views(change);
     note_secured_target(change, table, 0);
     bound_rows rows;
@@ -124,7 +131,8 @@ bound_rows binding::changed(node change, shared_table const& table, std::string 
         return table->columns[static_cast<std::size_t>(column.prototype.column)].dropped;
     });
     row.schema = table->schema_name;
-    row.table = table;
+    if (table->is_view) row.row_type = schema::row_type_id(table->id);
+    else row.table = table;
     row.stored_as = table->id;
     if (!scope_->changed_views.empty()) add_check_options(change, row);
     if (returning.empty()) return rows;
@@ -231,7 +239,7 @@ bound_rows binding::update(ast statement) {
 bound_rows binding::update_of(ast statement, shared_table const& table) {
     ast range = statement["relation"];
     std::string name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
-    scope_item item = table_item(table, name, schema::rights::update);
+    scope_item item = changed_item(table, range, name, schema::rights::update);
     node target_source = item.source, relation = item.relation;
     std::vector<node> where;
     add_items({through_views(as_named_table(std::move(item)), &where)});
@@ -275,7 +283,7 @@ bound_rows binding::erase(ast statement) {
 bound_rows binding::erase_of(ast statement, shared_table const& table) {
     ast range = statement["relation"];
     std::string name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
-    scope_item item = table_item(table, name, schema::rights::erase);
+    scope_item item = changed_item(table, range, name, schema::rights::erase);
     node target_source = item.source, relation = item.relation;
     std::vector<node> where;
     add_items({through_views(as_named_table(std::move(item)), &where)});

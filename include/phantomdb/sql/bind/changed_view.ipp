@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>
@@ -35,9 +36,13 @@ error view_is_not_updatable(changed_view const& layer, std::string_view obstacle
 schema::relation_reference binding::below_views(schema::relation_reference relation, std::string_view verb) {
     schema::catalog const& catalog = *context_.names.catalog;
     std::vector<changed_view>& layers = scope_->changed_views;
+    auto const event = verb == "update"        ? schema::trigger_event::update
+                       : verb == "delete from" ? schema::trigger_event::erase
+                                               : schema::trigger_event::insert;
     while (relation.type == schema::relation_type::view) {
         changed_view layer;
         layer.view = catalog.view(relation.id);
+        if (!context_.ignores_view_triggers && schema::has_instead_trigger(*layer.view, event)) break;
         layer.verb = verb;
         if (std::ranges::count(layers, layer.view, &changed_view::view) != 0) {
             throw error(errc::invalid_object_definition,
@@ -54,8 +59,37 @@ schema::relation_reference binding::below_views(schema::relation_reference relat
         layers.insert(layers.begin(), std::move(layer));
     }
     // This finds the table's column behind each of the views'.
-    if (auto const table = catalog.table(relation.id)) through_views(row_item(table, "", none), nullptr);
+    if (auto const table = schema::table_or_view(catalog, relation.id))
+        through_views(row_item(table, "", none), nullptr);
     return relation;
+}
+
+/// Returns the rows that an UPDATE or DELETE finds: those of a table, or of a view with INSTEAD OF triggers.
+scope_item binding::changed_item(shared_table const& table, ast range, std::string const& name,
+                                 schema::right_set rights) {
+    if (!table->is_view) {
+        scope_item item = table_item(table, name, rights);
+        rel(item.relation).all = table->is_partitioned() && !changes_descendants(range, *table);
+        return item;
+    }
+    scope_item item = from_view(context_.names.catalog->view(table->id), {}).items.front();
+    item.name = name;
+    use_of(item.source)->rights = rights;
+    return item;
+}
+
+/// Gives the UPDATE or DELETE of a view the form that `query::kind_of_change` describes.
+void binding::pass_rows_to_triggers(node change, std::size_t width) {
+    query::relation const written = rel(change);
+    std::vector<node> cells;
+    for (std::size_t i = 0; i < (written.kind == query::relation_kind::update ? 2 : 1) * width; ++i)
+        cells.push_back(column_of(written.target, static_cast<int>(i % width)));
+    for (node i = 0; i < written.assigned.count; ++i)
+        cells[static_cast<std::size_t>(q_.lists[written.assigned.first + i])] = q_.lists[written.expressions.first + i];
+    rel(change).kind = query::relation_kind::insert;
+    rel(change).width = static_cast<node>(written.kind);
+    rel(change).target = none;
+    rel(change).expressions = q_.add_list(cells);
 }
 
 /// A row of the changed table as the statement sees it. Adds the views' conditions to `where`, unless that is null.
@@ -99,8 +133,11 @@ scope_item binding::through_views(scope_item row, std::vector<node>* where) {
 /// Moves the views' conditions into the scan if one is a security barrier, so that they run before the statement's own.
 void binding::keep_barriers_first(node scan, std::vector<node>& where) {
     auto const is_barrier = [](changed_view const& layer) { return layer.view->security_barrier; };
-    if (std::ranges::any_of(scope_->changed_views, is_barrier))
-        rel(scan).checks = q_.add_list(std::exchange(where, {}));
+    if (std::ranges::none_of(scope_->changed_views, is_barrier)) return;
+    if (rel(scan).kind != query::relation_kind::table)
+        throw error(errc::feature_not_supported,
+                    "changing a security barrier view above a view with INSTEAD OF triggers is not supported");
+    rel(scan).checks = q_.add_list(std::exchange(where, {}));
 }
 
 /// A new row has to satisfy each view WITH CHECK OPTION, and each view below one that says CASCADED.
@@ -112,7 +149,8 @@ void binding::add_check_options(node change, scope_item row) {
     auto const cascades = [](changed_view const& layer) {
         return layer.view->checks_rows == schema::check_option::cascaded;
     };
-    if (rel(change).kind == query::relation_kind::erase || std::ranges::none_of(layers, has_option)) return;
+    if (query::kind_of_change(rel(change)) == query::relation_kind::erase || std::ranges::none_of(layers, has_option))
+        return;
     auto const source = static_cast<std::size_t>(row.source);
     node const use = std::exchange(source_uses_[source], none);  // The test needs no SELECT privilege.
     std::vector<node> conjuncts;

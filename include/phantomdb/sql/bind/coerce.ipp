@@ -202,6 +202,7 @@ node binding::coerce(node e, sql_type to, coercion how) {
         }
         return make_cast(e, to, how == coercion::explicit_);
     }
+    if (auto const converted = from == to ? std::nullopt : user_cast(e, to, how)) return *converted;
     if (from.id == to.id && holds_records(to.id)) return coerce_record(e, to, how);
     if (is_catalog_type(from.id) && is_catalog_type(to.id) && relative_of(from, to.id) != to) return none;
     if (from.id == to.id)

@@ -70,7 +70,8 @@ node binding::conflict_index(ast infer, node change, shared_table const& table, 
         auto const is_key = [&](auto const& said) {
             return std::ranges::any_of(index.keys, [&](auto const& key) { return means(said, key); });
         };
-        if (!index.unique || !std::ranges::all_of(index.keys, is_said) || !std::ranges::all_of(wanted, is_key))
+        if (!index.unique || !index.is_valid || !std::ranges::all_of(index.keys, is_said) ||
+            !std::ranges::all_of(wanted, is_key))
             continue;
         if (!index.is_partial()) return static_cast<node>(i);  // finds every row that a partial one would
         if (best == none && implies(conditions, comparable(index.predicate_code, index.predicate)))

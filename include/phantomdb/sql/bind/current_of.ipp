@@ -26,7 +26,8 @@ void binding::add_row_keys(ast statement, std::vector<target>& targets) {
     if (scope_->items.size() != 1 && !statement.has("lockingClause")) return;
     auto column = static_cast<std::size_t>(std::ranges::count(targets, false, &target::hidden));
     for (scope_item const& item : scope_->items) {
-        if (!item.table || item.has_descendants || item.table->primary_key() == nullptr) continue;
+        if (!item.table || item.has_descendants || item.table->is_partitioned() || item.table->primary_key() == nullptr)
+            continue;
         made_.row_keys.push_back({item.table, column});
         for (schema::index_key const& key : item.table->primary_key()->keys) {
             targets.push_back({"key", q_.add(key_column_of(item, key))});

@@ -101,6 +101,11 @@ node binding::constant_node(ast e) {
 node binding::parameter_reference(ast e) {
     if (node const variable = variable_reference(e); variable != none) return variable;
     std::int64_t number = e.number("number");
+    if (inlined_arguments_ != nullptr) {
+        if (number < 1 || number > std::ssize(*inlined_arguments_))
+            throw error(errc::undefined_parameter, "there is no parameter $" + std::to_string(number));
+        return q_.add(query::expression(expr((*inlined_arguments_)[static_cast<std::size_t>(number - 1)])));
+    }
     auto& known = made_.parameters;
     if (number < 1 || number > 65535 ||
         (static_cast<std::size_t>(number) > known.size() && !context_.infer_parameters)) {

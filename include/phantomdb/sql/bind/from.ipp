@@ -92,7 +92,7 @@ schema::relation_reference binding::find_relation(ast range) const {
         names.role = 0;
         return names.find(schema, name);
     };
-    auto found = positions_ || context_.names.role == 0 ? context_.names.find(schema, name) : found_by_view();
+    auto found = is_callers_text() || context_.names.role == 0 ? context_.names.find(schema, name) : found_by_view();
     if (!found) {
         std::string shown = schema.empty() ? std::string(name) : std::string(schema) + "." + std::string(name);
         error failed(errc::undefined_table, "relation \"" + shown + "\" does not exist");
@@ -264,9 +264,10 @@ binding::from_item binding::from_table(ast item) {
     }
     if (auto const view = view_in_place_of(found, item)) return from_view(view, item);
     auto const table = context_.names.catalog->table(found.id);
-    bool const reads_children = !table->children.empty() && item.flag("inh");
+    bool const reads_children = !table->children.empty() && item.flag("inh") && !table->is_partitioned();
     made.items.push_back(reads_children ? hierarchy_item(table, std::string(name))
                                         : table_item(table, std::string(name)));
+    if (table->is_partitioned()) rel(made.items[0].relation).all = !item.flag("inh");
     made.items[0].location = item.location();
     made.items[0].stored_as = found.id;
     made.relation = made.items[0].relation;

@@ -297,6 +297,7 @@ binding::from_item binding::from_function(ast item) {
             rows.relation = unary(relation_kind::filter, rows.relation);
             rel(rows.relation).expressions = q_.add_list(conditions);
         }
+        if (is_routine && !item.flag("ordinality")) inline_rows(rows, called);
     } else {
         rows = projected(unary(relation_kind::nothing, none), {{name, value}}, name);
     }

@@ -137,7 +137,8 @@ scope_item binding::as_row_of(scope_item row, schema::table_descriptor const& an
 /// `change_of` binds the statement for one table.
 bound_rows binding::change_with_descendants(ast statement, shared_table const& table,
                                             bound_rows (binding::*change_of)(ast, shared_table const&)) {
-    if (!changes_descendants(statement["relation"], *table)) return (this->*change_of)(statement, table);
+    if (table->is_partitioned() || !changes_descendants(statement["relation"], *table))
+        return (this->*change_of)(statement, table);
     if (statement["whereClause"].is("CurrentOfExpr")) {
         throw error(errc::feature_not_supported, "WHERE CURRENT OF is not supported on a table with children")
             .with_hint("Name one table with ONLY, in the cursor and here.");

@@ -15,6 +15,7 @@ struct inline_function {
     std::string_view arguments[3];  ///< types
     std::string_view result;        ///< a type; empty: it gives rows, and stands in FROM
     std::string_view body;          ///< what follows SELECT
+    std::string_view element{};     ///< With this column name, the function returns the elements of its array as a set.
 };
 
 // clang-format off
@@ -51,7 +52,8 @@ inline constexpr inline_function inline_functions[] = {
     // ---- objects ----
     {"pg_describe_object", {"oid", "oid", "int4"}, "text", R"(case arg1::regclass::text
         when 'pg_class' then coalesce((select concat('column ', attname, ' of ') from pg_attribute where attrelid = arg2 and attnum = arg3), '') ||
-            (select case relkind when 'r' then 'table ' when 'v' then 'view ' when 'i' then 'index ' when 'S' then 'sequence '
+            (select case relkind when 'r' then 'table ' when 'p' then 'table ' when 'I' then 'index ' when 'm' then 'materialized view '
+                when 'v' then 'view ' when 'i' then 'index ' when 'S' then 'sequence '
                 else 'composite type ' end from pg_class where oid = arg2) || arg2::regclass::text
         when 'pg_type' then 'type ' || nullif(format_type(arg2, null), repeat('?', 3))
         when 'pg_proc' then 'function ' || arg2::regprocedure::text
@@ -76,10 +78,12 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_get_viewdef", {"oid", "int4"}, "text", "pg_get_viewdef(arg1, arg2 is not null or null)"},
     {"pg_relation_filenode", {"regclass"}, "oid", "(select relfilenode from pg_class where oid = arg1 and relkind in ('r', 'i', 'S'))"},
     // The bits: 4 UPDATE, 8 INSERT, 16 DELETE.
-    {"pg_relation_is_updatable", {"regclass", "bool"}, "int4", R"(case when arg1::oid in (select oid from pg_class where relkind = 'r') then 28
-        else (select case count(*) when 0 then 0 when 1 then 16 else 28 end from phantomdb_updatable_columns where attrelid = arg1) end)"},
-    {"pg_column_is_updatable", {"regclass", "int2", "bool"}, "bool", R"(arg2 > 0 and (arg1::oid in (select oid from pg_class where relkind = 'r')
-        or exists (select from phantomdb_updatable_columns where attrelid = arg1 and attnum = arg2)))"},
+    {"pg_relation_is_updatable", {"regclass", "bool"}, "int4", R"(case when arg1::oid in (select oid from pg_class where relkind in ('r', 'p')) then 28
+        else (select case count(*) when 0 then 0 when 1 then 16 else 28 end from phantomdb_updatable_columns where attrelid = arg1) end
+        | (select coalesce(bit_or((tgtype & 12) * 2 + (tgtype & 16) / 4), 0) from pg_trigger where tgrelid = arg1 and tgtype & 64 = 64 and arg2))"},
+    {"pg_column_is_updatable", {"regclass", "int2", "bool"}, "bool", R"(arg2 > 0 and (arg1::oid in (select oid from pg_class where relkind in ('r', 'p'))
+        or exists (select from phantomdb_updatable_columns where attrelid = arg1 and attnum = arg2)
+        or (select coalesce(bit_or(tgtype & 24), 0) = 24 from pg_trigger where tgrelid = arg1 and tgtype & 64 = 64 and arg3)))"},
     {"pg_index_column_has_property", {"regclass", "int4", "text"}, "bool", R"((select relam <> 405 and case lower(arg3) when 'orderable' then true
         when 'asc' then indoption[arg2 - 1] & 1 = 0 when 'desc' then indoption[arg2 - 1] & 1 = 1 when 'nulls_first' then indoption[arg2 - 1] & 2 = 2
         when 'nulls_last' then indoption[arg2 - 1] & 2 = 0 when 'distance_orderable' then false when 'returnable' then false
@@ -126,9 +130,17 @@ inline constexpr inline_function inline_functions[] = {
 
     // ---- kinds of objects that are not there: no id is that of one ----
     {"pg_conversion_is_visible", {"oid"}, "bool", "null"},
-    {"pg_get_partition_constraintdef", {"oid"}, "text", "null"},
-    {"pg_partition_root", {"regclass"}, "regclass", "null"},
-    {"pg_partition_tree", {"regclass"}, "", "null::regclass as relid, null::regclass as parentrelid, true as isleaf, 0 as level where false"},
+
+    // ---- partitions ----
+    {"_pg_partition_path", {"regclass"}, "_regclass", R"(array(with recursive up (id, depth) as (
+        select oid, 0 from pg_class where oid = arg1 and (relispartition or relkind in ('p', 'I'))
+        union all select inhparent, depth + 1 from up join pg_inherits on inhrelid = id) select id::regclass from up order by depth))"},
+    {"pg_partition_ancestors", {"regclass"}, "_regclass", "_pg_partition_path(arg1)", "relid"},
+    {"pg_partition_root", {"regclass"}, "regclass", "(select ids[cardinality(ids)] from _pg_partition_path(arg1) ids)"},
+    {"pg_partition_tree", {"regclass"}, "", R"(id::regclass as relid, (select inhparent::regclass from pg_inherits where inhrelid = id) as parentrelid,
+        (select relkind not in ('p', 'I') from pg_class where oid = id) as isleaf, cardinality(ids) - 1 as level from (with recursive down (id, ids) as (
+        select oid, array[oid] from pg_class where oid = arg1 and (relispartition or relkind in ('p', 'I'))
+        union all select inhrelid, ids || inhrelid from down join pg_inherits on inhparent = id) table down) d order by level, ids)"},
 
     // ---- statistics of tables; a counter of any other object is 0 ----
     {"_pg_counter", {"oid", "int8"}, "int8", "case when arg1 is not null then coalesce(arg2, 0) end"},

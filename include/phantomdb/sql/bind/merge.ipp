@@ -10,6 +10,7 @@
 #pragma once
 
 #include <phantomdb/plan/side_effects.hpp>
+#include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 
 #include <algorithm>
@@ -70,13 +71,14 @@ bound_rows binding::merge(ast statement) {
             .with_detail("This operation is not supported for views.");
     }
     shared_table const table = changed_table(range, "merge into");
-    if (changes_descendants(range, *table)) {
+    if (!table->is_partitioned() && changes_descendants(range, *table)) {
         throw error(errc::feature_not_supported, "MERGE is not supported on a table with children")
             .with_hint("Use MERGE INTO ONLY, or UPDATE and DELETE.");
     }
     std::string const name(range.has("alias") ? range["alias"].text("aliasname") : range.text("relname"));
     from_item given = from_element(statement["sourceRelation"]);
     std::vector<scope_item> items{table_item(table, name, 0)};
+    rel(items[0].relation).all = table->is_partitioned() && !range.flag("inh");
     make_nullable(items);
     check_names(items, given.items, -1);
     add_items(items);
@@ -132,11 +134,16 @@ bool binding::merges_row_by_row(schema::table_descriptor const& table, node join
         return found;
     });
     // Triggers and volatile routines can read the table, and so they see the work of every clause.
-    bool const is_watched = std::ranges::any_of(table.triggers, &schema::trigger_descriptor::each_row) ||
-                            std::ranges::any_of(q.expressions, [](query::expression const& e) {
-                                return plan::is_side_effect(e) && (e.function == function_id::call_volatile_routine ||
-                                                                   e.function == function_id::routine_rows);
-                            });
+    auto const has_row_triggers = [](auto const& member) {
+        return std::ranges::any_of(member->triggers, &schema::trigger_descriptor::each_row);
+    };
+    bool const is_watched =
+        has_row_triggers(&table) ||
+        std::ranges::any_of(schema::partitions_of(*context_.names.catalog, table), has_row_triggers) ||
+        std::ranges::any_of(q.expressions, [](query::expression const& e) {
+            return plan::is_side_effect(e) &&
+                   (e.function == function_id::call_volatile_routine || e.function == function_id::routine_rows);
+        });
     if (is_watched) return actions.size() > 1 || choice_has_effects;
     return actions_with_effects + choice_has_effects > 1;
 }

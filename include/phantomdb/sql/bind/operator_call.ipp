@@ -100,6 +100,7 @@ operator_name binding::written_operator(ast e, std::string_view field) {
 
 /// Whether the text being bound comes from the catalog, where its names and constants were resolved when it was stored.
 bool binding::is_stored_text() const {
+    if (inlined_arguments_ != nullptr) return false;
     return !positions_ || context_.is_definition || (context_.variables && context_.variables->is_definition());
 }
 

@@ -207,7 +207,7 @@ node binding::routine_call(ast e, std::vector<node> const& operands, bool is_cal
     given.is_variadic = e.flag("func_variadic");
     for (node const operand : operands) given.types.push_back(unmodified(expr(operand).type));
     name_space space = context_.names;
-    if (!positions_) space.role = 0;  // whoever defined the stored text could use the schema
+    if (!is_callers_text()) space.role = 0;  // whoever defined the stored text could use the schema
     std::optional<pl::overload> match;
     try {
         match = choose_overload(space, e, std::move(given), is_call_statement,
@@ -288,7 +288,7 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
                             function_item_.list("functions").front().list("items").front().identity() == e.identity();
     if (is_in_from) {
         name_space space = context_.names;
-        if (!positions_) space.role = 0;
+        if (!is_callers_text()) space.role = 0;
         ast_list const definitions = function_item_.has("coldeflist")
                                          ? function_item_.list("coldeflist")
                                          : function_item_.list("functions").front().list("items").back().list("items");
@@ -316,7 +316,7 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
     called.arguments = q_.add_list(inputs);
     made_.calls.push_back(noted);
     if (is_in_from) return routine_scan(q_.add(called), noted.columns);
-    return entry.returns_set ? set_function(q_.add(called)) : q_.add(called);
+    return entry.returns_set ? set_function(q_.add(called)) : inlined_value(q_.add(called));
 }
 
 /// The inputs of a user's aggregate for all rows of a group or frame, as the array that aggregate.ipp describes.

@@ -50,6 +50,7 @@ bound_statement binding::take(ast statement) {
     bool const assigned = !context_.assigned_to.empty();
     bound_rows rows = query_of(statement, assigned || context_.keep_unknown);
     std::vector<schema::object_id> enclosing_policies;
+    binds_policies_ = true;
     apply_policies(enclosing_policies);
     check_size();
     if (assigned) assign_columns(rows);

@@ -56,6 +56,8 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
         expr(column).nullable = item->completed;
         return column;
     };
+    bool const is_partitioned = item->table && item->table->is_partitioned();
+    if (name == "tableoid" && is_partitioned) return function_call(function_id::row_table, {row_key()}, location);
     if (name == "tableoid" && item->has_descendants) return table_of_row();
     auto const unless_absent = [&](node result) {
         if (!item->completed) return result;
@@ -86,6 +88,8 @@ node binding::system_column(scope& from, scope_item const* only, std::string_vie
         node const zero = add_literal({type_id::xid}, datum{std::int64_t{0}}, location);
         bool const is_upsert = source.relation != none && rel(source.relation).source == item->source &&
                                rel(source.relation).conflict == query::conflict_action::update;
+        if (is_upsert && is_partitioned)
+            throw error(errc::feature_not_supported, "cannot retrieve a system column in this context");
         // An insert gives a row key for the rows that it has updated, and for no others.
         return is_upsert ? where_there_is(row_key(), add_literal({type_id::xid}, datum{std::int64_t{1}}, -1), zero)
                          : unless_absent(zero);

@@ -102,8 +102,12 @@ node binding::inline_call(ast e, std::span<std::string_view const> names, std::v
                        "function " + std::string(function->name) + " is supported in FROM only"),
                  e);
     }
-    return must_coerce(inline_expression(function->body, inline_arguments(*function, operands, e)),
-                       {system_column_type(function->result)}, coercion::explicit_);
+    node const result = must_coerce(inline_expression(function->body, inline_arguments(*function, operands, e)),
+                                    {system_column_type(function->result)}, coercion::explicit_);
+    if (function->element.empty()) return result;
+    node const element = call("unnest", {result}, e.location());
+    q_.columns[q_.sources[expr(element).source].columns.first].name = q_.add_text(function->element);
+    return element;
 }
 
 /// Nothing where the item is of another function.

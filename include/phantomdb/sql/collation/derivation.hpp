@@ -7,7 +7,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
-#include <phantomdb/sql/collation/declared.hpp>
+#include <phantomdb/sql/bind/declared_collations.hpp>
 
 #include <algorithm>
 #include <charconv>

@@ -13,6 +13,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
 #include <phantomdb/table/lock_batches.hpp>
+#include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/recoding.hpp>
 #include <phantomdb/value/text_decoder.hpp>
@@ -269,6 +270,10 @@ std::string run_copy_out(session_core& session, prepared_statement const& prepar
                                                      name.name + "\"");
         }
         auto const table = session.catalog().table(found->id);
+        if (table->is_partitioned()) {
+            throw error(errc::wrong_object_type, "cannot copy from partitioned table \"" + name.name + "\"")
+                .with_hint("Try the COPY (SELECT ...) TO variant.");
+        }
         std::string list;
         for (std::int16_t ordinal : copied_columns(*table, node.list("attlist")))
             list += (list.empty() ? "" : ", ") + quote_name(table->columns[static_cast<std::size_t>(ordinal)].name);
@@ -298,12 +303,12 @@ public:
           fields_(columns.size()),
           is_binary_(is_binary),
           condition_(condition),
-          layout_(session.layouts.of(table_)),
+          layout_(table_->is_partitioned() ? session.partitions_of(table_->id)->layout() : session.layouts.of(table_)),
           triggers_(session, {&table_->id, 1}),
           writer_(triggers_.writing()),
           values_(table_->columns.size()),
           nulls_(table_->columns.size(), 1) {
-        bool plain = table_->checks.empty() && table_->triggers.empty();
+        bool plain = table_->checks.empty() && layout_->table->triggers.empty();
         for (std::size_t i = 0; i < table_->columns.size(); ++i) {
             auto const& column = table_->columns[i];
             bool given = std::find(columns_.begin(), columns_.end(), static_cast<std::int16_t>(i)) != columns_.end();
@@ -311,7 +316,8 @@ public:
         }
         if (!plain) prepare_insert();
         triggers_.begin_rows(*layout_, schema::trigger_event::insert, {});
-        if (table_->triggers.empty() && exec::takes_locks_in_batches(*session.transaction()))
+        if (table_->triggers.empty() && !table_->is_partitioned() &&
+            exec::takes_locks_in_batches(*session.transaction()))
             key_locks_.emplace(*session.transaction(), *layout_);
     }
 
@@ -342,7 +348,7 @@ public:
             parameters_[i].null = nulls_[column] != 0;
             parameters_[i].value = values_[column];
         }
-        if (!table_->triggers.empty()) {  // for them all rows are one statement
+        if (!layout_->table->triggers.empty()) {  // for them all rows are one statement
             left_out_ += 1 - pl::insert_values(session_, *compile(session_, *insert_), parameters_, writer_);
             return true;
         }
@@ -582,6 +588,12 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     temporary_writes const permit(session);
     auto table =
         ddl::lock_table(session, ddl::name_of(node["relation"]), prepared.text(), &session_context::lock_for_writing);
+    // COPY cannot restart, so it locks all partitions before it reads any input.
+    while (table->is_partitioned()) {
+        auto const partitions = schema::partitions_of(session.catalog(), *table);
+        for (auto const& partition : partitions) session.lock_for_writing(partition->id);
+        if (!session.catch_up_with_definitions(partitions)) break;
+    }
     schema::refuse_materialized(*table, "copy to");
     std::vector<std::int16_t> const ordinals = copied_columns(*table, node.list("attlist"));
     relation_use use;

@@ -3,6 +3,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/policy.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/routine.hpp>
@@ -55,6 +56,14 @@ void table_alteration::run_type_changes(std::vector<ast> const& commands) {
     auto const descendants = only_ ? std::vector<schema::object_id>() : lock_descendants(session_, id_);
     change_types(commands);
     for (schema::object_id const id : descendants) table_alteration(session_, text_, id).change_types(commands);
+    if (!now()->is_partitioned()) return;
+    // A foreign key may read any partition, so all must have been rewritten.
+    auto tables = schema::partitions_of(session_.catalog(), *now());
+    tables.push_back(now());
+    for (auto const& table : tables) {
+        for (ast command : commands)
+            verify_keys_over(session_, *table, static_cast<std::size_t>(table->find_column(command.text("name"))));
+    }
 }
 
 bool table_alteration::is_drop_of_using_input(ast command, std::vector<ast> const& type_changes) {
@@ -76,6 +85,8 @@ void table_alteration::apply(ast command) {
     if (what == "AT_AddColumn") add_column(command["def"], missing_ok);
     else if (what == "AT_AddInherit") attach_to_parent(session_, id_, command["def"]);
     else if (what == "AT_DropInherit") detach_from_parent(session_, id_, command["def"]);
+    else if (what == "AT_AttachPartition") attach_partition(session_, id_, command["def"], text_);
+    else if (what == "AT_DetachPartition") detach_partition(session_, id_, command["def"]);
     else if (what == "AT_DropColumn") drop_column(name, cascade, missing_ok);
     else if (what == "AT_ColumnDefault") set_default(name, command["def"]);
     else if (what == "AT_SetNotNull") set_not_null(name, true);
@@ -83,7 +94,7 @@ void table_alteration::apply(ast command) {
     else if (what == "AT_AddConstraint") add_constraint(command["def"]);
     else if (what == "AT_DropConstraint") drop_constraint(name, cascade, missing_ok);
     else if (what == "AT_ValidateConstraint") validate(name);
-    else if (what == "AT_AlterConstraint") set_deferral(command["def"]);
+    else if (what == "AT_AlterConstraint") set_deferral(std::string(command["def"].text("conname")), command["def"]);
     else if (what == "AT_AddIdentity") add_identity(name, command["def"]);
     else if (what == "AT_SetIdentity") set_identity(name, command["def"].list("items"));
     else if (what == "AT_DropIdentity") drop_identity(name, missing_ok);
@@ -108,7 +119,7 @@ void table_alteration::apply(ast command) {
         if (std::string const index(command["def"].text("name")); !index.empty()) require_index(index);
         note_no_effect(session_, "REPLICA IDENTITY");
     } else if (what == "AT_SetUnLogged") note_logged(session_, "table", now()->name);
-    else if (switch_triggers(session_, id_, command)) {
+    else if (switch_triggers(session_, id_, command, only_)) {
         if (what == "AT_DisableTrigAll" || what == "AT_EnableTrigAll") switch_foreign_keys(what == "AT_DisableTrigAll");
     } else if (what == "AT_ChangeOwner") change_owner(session_, id_, command["newowner"]);
     else if (what == "AT_DropCluster" || what == "AT_SetLogged") {
@@ -161,6 +172,10 @@ std::string alter_table(session_context& session, ast node, std::string_view tex
         bool is_done = true;
         for (ast command : node.list("cmds")) {
             std::string_view what = command.text("subtype");
+            if (what == "AT_AttachPartition" && is_index) {
+                attach_index(session, *found, command["def"]["name"]);
+                continue;
+            }
             if (what == "AT_SetAccessMethod" && is_index) {
                 set_index_access_method(session, *found, std::string(command.text("name")));
                 continue;

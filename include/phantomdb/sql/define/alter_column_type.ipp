@@ -11,6 +11,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partition_rules.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/table_alteration.hpp>
@@ -27,6 +28,7 @@ std::optional<std::string> table_alteration::change_type(schema::table_descripto
     std::string const& name = before.columns[ordinal].name;
     name_space const names = session_.names();
     sql_type from = before.columns[ordinal].type, to = type_of(definition["typeName"], text_, &names);
+    refuse_partition_column(before, name, "alter");
     refuse_triggers_on_column(before, name);
     bool has_using = static_cast<bool>(definition["raw_default"]);
     if (auto const views = views_using(static_cast<std::int16_t>(ordinal), false); !views.empty()) {
@@ -143,6 +145,7 @@ void table_alteration::change_types(std::vector<ast> const& commands) {
     for (auto const& check : rewritten->checks) {
         if (check.validated) verify_check(session_, *rewritten, check);
     }
+    if (rewritten->is_partitioned() || rewritten->is_partition()) return;
     for (auto const& entry : values) verify_keys_over(session_, *rewritten, entry.first);
 }
 

@@ -58,7 +58,7 @@ void table_alteration::add_column(ast definition, bool missing_ok) {
             if (table_alteration(session_, text_, child).inherit_column(column(name))) givers.push_back(child);
         }
     }
-    pass_checks_down(builder);
+    pass_constraints_down(builder);
 }
 
 bool table_alteration::inherit_column(schema::column_descriptor const& of_parent) {

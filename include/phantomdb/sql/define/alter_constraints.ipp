@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/table_alteration.hpp>
@@ -33,6 +34,10 @@ void table_alteration::release_references(schema::table_descriptor const& table,
 
 void table_alteration::switch_foreign_keys(bool disables) {
     auto const table = now();
+    if (table->is_partitioned() && !only_) {
+        for (schema::object_id const id : table->children)
+            table_alteration(session_, text_, id).switch_foreign_keys(disables);
+    }
     if (table->foreign_keys.empty() && table->referenced_by.empty()) return;
     if (disables && !session_.is_superuser()) {
         return session_.note(severity::warning, errc::warning,
@@ -90,7 +95,30 @@ void table_alteration::finish(table_builder& builder, bool validate_now) {
     for (auto const& key : builder.new_foreign_keys) verify_foreign_key(session_, *after, key);
 }
 
-void table_alteration::pass_checks_down(table_builder const& builder) {
+schema::object_id table_alteration::copy_index(schema::table_descriptor const& parent, schema::index_descriptor index) {
+    session_.finish_edit();
+    index.comment.clear();
+    index.comment_of_index.clear();
+    for (auto const& key : index.keys) {
+        if (index.is_primary_constraint()) set_not_null(schema::name_of_key(parent, key), true);
+    }
+    table_builder builder(session_, text_, *now(), false);
+    builder.copy_index(parent, std::move(index));
+    finish(builder, false);
+    return builder.new_indexes.front().id;
+}
+
+void table_alteration::remove_attached_indexes(schema::object_id index) {
+    each_attached_index(session_, id_, index, [&](schema::object_id id, schema::index_descriptor const& own) {
+        auto const partition = session_.edit().now().table(id);
+        require_no_reference(session_, *partition, own, "index " + own.name);
+        table_alteration(session_, text_, id).remove_index(static_cast<std::size_t>(&own - partition->indexes.data()));
+    });
+}
+
+void table_alteration::pass_constraints_down(table_builder const& builder) {
+    for (auto const& index : builder.new_indexes) pass_index_down(session_, id_, index.id, only_);
+    for (auto const& key : builder.new_foreign_keys) pass_foreign_key_down(session_, id_, key.name);
     if (only_ || builder.table.children.empty()) return;
     for (auto const& check : builder.new_checks) {
         if (schema::is_inheritable(check)) pass_check_down(session_, id_, check.name);
@@ -101,7 +129,7 @@ void table_alteration::add_constraint(ast constraint) {
     table_builder builder(session_, text_, *now(), false);
     builder.add_constraint(constraint);
     finish(builder, !constraint.flag("skip_validation"));
-    pass_checks_down(builder);
+    pass_constraints_down(builder);
     if (only_ || constraint.text("contype") != "CONSTR_PRIMARY") return;
     auto const table = now();
     for (schema::object_id const id : lock_descendants(session_, id_)) {
@@ -128,9 +156,8 @@ void table_alteration::validate(std::string const& name) {
     session_.edit().put(std::move(table));
 }
 
-void table_alteration::set_deferral(ast constraint) {
+void table_alteration::set_deferral(std::string const& name, ast constraint) {
     schema::table_descriptor table = *now();
-    std::string const name(constraint.text("conname"));
     auto const is_named = [&](auto const& one) { return one.name == name; };
     auto const key = std::ranges::find_if(table.foreign_keys, is_named);
     if (key == table.foreign_keys.end()) {
@@ -143,9 +170,13 @@ void table_alteration::set_deferral(ast constraint) {
     key->deferrable = constraint.flag("deferrable");
     key->initially_deferred = constraint.flag("initdeferred");
     session_.edit().put(std::move(table));
+    each_attached_key(session_, id_, name, [&](schema::object_id id, schema::foreign_key_descriptor const& own) {
+        table_alteration(session_, text_, id).set_deferral(own.name, constraint);
+    });
 }
 
 void table_alteration::remove_index(std::size_t at) {
+    remove_attached_indexes(now()->indexes[at].id);
     schema::table_descriptor before = *now(), after = before;
     after.indexes.erase(after.indexes.begin() + static_cast<std::ptrdiff_t>(at));
     if (before.indexes[at].primary) {

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partition_rules.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
@@ -25,7 +26,9 @@ namespace {
 bool may_name_column(ast query, std::string const& name) {
     bool found = false;
     walk(query, [&](std::string_view kind, boost::json::value const& fields) {
-        found |= kind == "colnames" || (kind == "String" && ast(&fields).text("sval") == name);
+        found |= kind == "colnames" ||
+                 (kind == "A_Indirection" && ast(&fields).list("indirection").back().is("A_Star")) ||
+                 (kind == "String" && ast(&fields).text("sval") == name);
     });
     return found;
 }
@@ -50,6 +53,7 @@ void table_alteration::drop_inherited_columns(std::string const& name, bool casc
 
 void table_alteration::drop_dependents_of_column(std::string const& name, bool cascade) {
     std::int16_t const ordinal = column_named(*now(), name);
+    refuse_partition_column(*now(), name, "drop");
     require_movable_fields(session_, schema::row_type_id(id_));
     auto uses = [&](std::vector<std::int16_t> const& columns) {
         return std::find(columns.begin(), columns.end(), ordinal) != columns.end();

@@ -164,6 +164,10 @@ void give_if_allowed(session_context& session, guarded_object const& object, sch
     give_to(session, object, owner);
 }
 
+shared_routine function_named(session_context& session, ast object) {
+    return named_routine(session, object, "OBJECT_FUNCTION");
+}
+
 std::vector<guarded_object> granted_routines(session_context& session, ast grant) {
     schema::catalog const& now = session.edit().now();
     std::string_view const type = grant.text("objtype");

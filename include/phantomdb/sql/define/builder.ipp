@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/exclusion.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -465,32 +466,40 @@ void table_builder::add_like(ast clause) {
         }
     }
     if (options & indexes) {
-        for (schema::index_descriptor index : source.indexes) {
-            bool const is_primary = index.is_primary_constraint();
-            if (is_primary && table.primary_constraint()) {
-                throw error(errc::invalid_table_definition,
-                            "multiple primary keys for table \"" + table.name + "\" are not allowed");
-            }
-            std::vector<std::string> const names = index_column_names(source, index);
-            for (std::int16_t& column : index.included) column = now[static_cast<std::size_t>(column)];
-            for (auto& key : index.keys) {
-                if (key.column < 0) continue;
-                key.column = now[static_cast<std::size_t>(key.column)];
-                if (index.primary) table.columns[static_cast<std::size_t>(key.column)].not_null = true;
-            }
-            index.id = session_.new_id();
-            index.documents_by_bytes = false;
-            index.stored_columns.clear();
-            index.name = constraint_name(ast(), is_primary ? std::string() : joined(names),
-                                         is_primary             ? "pkey"
-                                         : index.is_exclusion() ? "excl"
-                                         : index.constraint     ? "key"
-                                                                : "idx",
-                                         true);
-            new_indexes.push_back(index);
-            table.indexes.insert(index.primary ? table.indexes.begin() : table.indexes.end(), index);
-        }
+        for (schema::index_descriptor const& index : source.indexes) copy_index(source, index);
     }
+}
+
+void table_builder::copy_index(schema::table_descriptor const& source, schema::index_descriptor index) {
+    bool const is_primary = index.is_primary_constraint();
+    if (is_primary && table.primary_constraint()) {
+        throw error(errc::invalid_table_definition,
+                    "multiple primary keys for table \"" + table.name + "\" are not allowed");
+    }
+    std::vector<std::string> const names = index_column_names(source, index);
+    index = schema::index_in(table, source, std::move(index));
+    for (auto const& key : index.keys) {
+        if (index.primary) table.columns[static_cast<std::size_t>(key.column)].not_null = true;
+    }
+    index.id = session_.new_id();
+    index.documents_by_bytes = false;
+    index.parent_index = 0;
+    index.is_valid = true;
+    index.name = constraint_name(ast(), is_primary ? std::string() : joined(names),
+                                 is_primary             ? "pkey"
+                                 : index.is_exclusion() ? "excl"
+                                 : index.constraint     ? "key"
+                                                        : "idx",
+                                 true);
+    new_indexes.push_back(index);
+    table.indexes.insert(index.primary ? table.indexes.begin() : table.indexes.end(), index);
+}
+
+std::string table_builder::free_key_name(schema::foreign_key_descriptor const& key) {
+    if (!is_constraint_name(key.name)) return key.name;
+    std::vector<std::string> names;
+    for (std::int16_t const column : key.columns) names.push_back(table.columns[static_cast<std::size_t>(column)].name);
+    return constraint_name(ast(), joined(names), "fkey", false);
 }
 
 void table_builder::add_foreign_key(waiting_key const& waiting) {
@@ -556,7 +565,7 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
         std::any_of(target.indexes.begin(), target.indexes.end(), [&](schema::index_descriptor const& index) {
             std::vector<std::int16_t> ordinals;
             for (auto const& part : index.keys) ordinals.push_back(part.column);
-            bool const fits = index.unique && sorted(ordinals) == sorted(key.referenced_columns);
+            bool const fits = index.unique && index.is_valid && sorted(ordinals) == sorted(key.referenced_columns);
             has_deferrable_key |= fits && index.deferrable;
             // A constraint of this very statement has not got its sort keys yet.
             return fits && ((index.constraint && index.is_plain()) || schema::is_referable(target, index));
@@ -604,6 +613,7 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
         return;
     }
     session_.lock_for_definition(target.id);
+    if (target.is_partitioned()) invalidate_writers(session_, target.id);
     if (std::find(target.referenced_by.begin(), target.referenced_by.end(), table.id) == target.referenced_by.end()) {
         target.referenced_by.push_back(table.id);
         session_.edit().put(std::move(target));
@@ -685,7 +695,8 @@ void keep_insertion_order(schema::table_descriptor& table, std::vector<schema::i
 }  // namespace
 
 void table_builder::finish() {
-    if (session_.settings.raw("phantomdb.row_order") == "insertion") keep_insertion_order(table, new_indexes);
+    if (session_.settings.raw("phantomdb.row_order") == "insertion" && !table.is_partition())
+        keep_insertion_order(table, new_indexes);
     for (waiting_key const& key : waiting_) add_foreign_key(key);
     session_.edit().put(table);
     for (ast constraint : exclusions_) add_exclusion(constraint);

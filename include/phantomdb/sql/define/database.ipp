@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/replication.hpp>
+#include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 
@@ -239,6 +240,7 @@ std::string drop_database(session_context& session, ast node) {
         }
     }
     drop_sagas_of_database(session, id, force);
+    large_object_store(session, id).erase_all();
     dropping plan(session);
     plan.be_quiet();
     for (auto const& [schema_id, one] : edit.now().schemas()) {

@@ -11,6 +11,7 @@
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/renumbering.hpp>
+#include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <algorithm>
@@ -29,8 +30,9 @@ public:
         each_object([&](auto const& object) { number(object); });
 
         database.extensions = model.extensions;
+        database.casts = model.casts;
         database.stray_comments = model.stray_comments;
-        ids_.apply(database.extensions, database.stray_comments);
+        ids_.apply(database.extensions, database.casts, database.stray_comments);
         session_.edit().put(std::move(database));
         copy_schemas();
         copy_default_privileges();
@@ -44,6 +46,7 @@ public:
 
         each<schema::sequence_descriptor>([&](auto const& sequence) { copy_state(sequence); });
         each<schema::table_descriptor>([&](auto const& table) { copy_contents(table); });
+        large_object_store(session_, model.id).copy_all(rows_, ids_.of(model.id));
     }
 
 private:
@@ -63,6 +66,7 @@ private:
     // ---- ids ----
 
     void number_schemas(schema::database_descriptor const& model) {
+        for (auto const& cast : model.casts) number(cast);
         for (auto const& extension : model.extensions) {
             if (extension.id >= schema::first_user_id) number(extension);
         }
@@ -82,6 +86,10 @@ private:
         for (auto const& statistics : table.statistics) number(statistics);
         for (auto const& trigger : table.triggers) number(trigger);
         for (auto const& policy : table.row_security.policies) number(policy);
+    }
+    void number(schema::view_descriptor const& view) {
+        ids_.add(view.id, session_.new_id());
+        for (auto const& trigger : view.triggers) number(trigger);
     }
     /// The ids behind that of a type are its array's and, for a composite type, its entry's in pg_class.
     void number(schema::type_descriptor const& type) {

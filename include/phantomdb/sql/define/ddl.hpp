@@ -97,6 +97,14 @@ public:
     void add_like(ast clause);
     /// INHERITS; before all that the table says itself. In sql/define/inherited_definition.ipp.
     void inherit(ast_list parents);
+    /// Takes the columns and checks for PARTITION OF, without linking the tables.
+    void copy_definition(schema::table_descriptor const& parent);
+    /// Applies the defaults and constraints that PARTITION OF gives one of these columns.
+    void add_column_options(ast definition);
+    /// Adds an index like one of a table that has columns of the same names.
+    void copy_index(schema::table_descriptor const& source, schema::index_descriptor index);
+    /// Returns the name of a copied foreign key, or a generated one if it is taken.
+    std::string free_key_name(schema::foreign_key_descriptor const& key);
     /// Adds a column that a parent has been given.
     void add_inherited_column(schema::column_descriptor const& of_parent);
     /// Writes what a column's domain asks for into the table.
@@ -241,6 +249,7 @@ std::string grant_privileges(session_context& session, ast node, std::string_vie
 std::string alter_default_privileges(session_context& session, ast node);
 /// ALTER SCHEMA and ALTER DATABASE … OWNER TO.
 std::string alter_owner(session_context& session, ast node);
+std::string alter_large_object(session_context& session, ast node);
 /// ALTER TABLE … OWNER TO, of a view or sequence, too.
 void change_owner(session_context& session, schema::object_id relation, ast new_owner);
 /// Makes a role the owner, and of a table's sequences, without asking who may.

@@ -81,7 +81,8 @@ std::string spelled_index(session_context const& session, expression_row row, st
             else spell(reader.next().begin, stored.size(), false);
             break;
         }
-        if (pretty && depth == 0 && previous.is_word("on") && row.table) {
+        if (pretty && depth == 0 && (previous.is_word("on") || previous.is_word("only")) && !t.is_word("only") &&
+            row.table) {
             reader.next();  // the dot behind the schema
             std::string const name =
                 to_text({type_id::regclass}, std::int64_t{row.table->id}, *session.binding().formats);
@@ -188,6 +189,15 @@ std::string shown_definition(session_context const& session, function_id which,
         if (called.name == "pg_get_constraintdef") return shown_constraint(session, id_at(0), stored, pretty);
         if (called.name == "pg_get_indexdef")
             return spelled_index(session, row_of_index(session.catalog(), id_at(0)), stored, pretty);
+        if (which == function_id::pg_get_partkeydef) {
+            std::string const head = "CREATE ";  // The rest has the syntax of an index.
+            return spelled_index(session, {session.catalog().table(id_at(0)).get(), nullptr}, head + stored, false)
+                .substr(head.size());
+        }
+        if (which == function_id::pg_get_partition_constraintdef)
+            return spelled_expressions(session, stored, {session.catalog().table(id_at(0)).get(), nullptr}, false)
+                .value_or(stored);
+        if (stored == "DEFAULT" || stored.starts_with("FOR VALUES ")) return stored;
         if (called.name == "pg_get_expr") {
             auto const table = session.catalog().table(id_at(1));
             auto const spelled = spelled_expressions(session, stored, {table.get(), nullptr}, pretty);

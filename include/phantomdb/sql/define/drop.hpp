@@ -21,6 +21,8 @@ public:
     void be_quiet() { quiet_ = true; }
     void execute(bool cascade);
     std::string description(dropped_object const& object) const;
+    /// Throws for a part of a partition that can be dropped only with that of its parent.
+    [[noreturn]] void refuse_attached(dropped_object const& part, dropped_object const& of_parent) const;
 
 private:
     struct dependent {

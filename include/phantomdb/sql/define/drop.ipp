@@ -9,6 +9,7 @@
 #include <phantomdb/schema/object_head.hpp>
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
@@ -18,10 +19,12 @@
 #include <phantomdb/sql/define/expression_uses.hpp>
 #include <phantomdb/sql/define/extensions.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/policy.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
+#include <phantomdb/sql/define/table_alteration.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 
@@ -50,7 +53,7 @@ schema::object_head head_of_whole(schema::catalog const& catalog, dropped_object
     return head;
 }
 
-schema::object_id id_of_statistics(dropped_object const& object) {
+schema::object_id id_of_part(dropped_object const& object) {
     return static_cast<schema::object_id>(std::stoul(object.name));
 }
 
@@ -75,7 +78,7 @@ std::string dropping::description(dropped_object const& object) const {
         return (visible ? std::string() : quote_name(now.schema(schema)->name) + ".") + quote_name(name);
     };
     auto table_name = [&](schema::object_id id) {
-        auto table = now.table(id);
+        auto table = schema::table_or_view(now, id);
         return shown(table->schema, table->name);
     };
     switch (object.kind) {
@@ -90,7 +93,9 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::operator_:
             return "operator " + operator_signature(names, *now.get<schema::operator_descriptor>(object.id));
         case object_kind::policy: return "policy " + object.name + " on table " + table_name(object.id);
-        case object_kind::trigger: return "trigger " + object.name + " on table " + table_name(object.id);
+        case object_kind::trigger:
+            return "trigger " + object.name + (now.view(object.id) ? " on view " : " on table ") +
+                   table_name(object.id);
         case object_kind::check:
         case object_kind::foreign_key: return "constraint " + object.name + " on table " + table_name(object.id);
         case object_kind::column_default:
@@ -101,10 +106,15 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::column: return "column " + object.name + " of table " + table_name(object.id);
         case object_kind::attribute:
             return "column " + object.name + " of composite " + description({object_kind::type, object.id, {}});
+        case object_kind::cast: {
+            auto const cast =
+                std::ranges::find(now.database(object.id)->casts, id_of_part(object), &schema::cast_descriptor::id);
+            return "cast from " + format_type(names, cast->source) + " to " + format_type(names, cast->target);
+        }
         case object_kind::extension: return "extension " + object.name;
         case object_kind::domain_check: return "constraint " + object.name;
         case object_kind::statistics: {
-            auto const statistics = schema::find_statistics(now, id_of_statistics(object));
+            auto const statistics = schema::find_statistics(now, id_of_part(object));
             return "statistics object " + shown(statistics->schema, statistics->name);
         }
         default: {
@@ -113,6 +123,12 @@ std::string dropping::description(dropped_object const& object) const {
             return std::string(head.terms.word) + " " + shown(head.schema, head.name);
         }
     }
+}
+
+void dropping::refuse_attached(dropped_object const& part, dropped_object const& of_parent) const {
+    throw error(errc::dependent_objects_still_exist,
+                "cannot drop " + description(part) + " because " + description(of_parent) + " requires it")
+        .with_hint("You can drop " + description(of_parent) + " instead.");
 }
 
 void dropping::target(dropped_object object) {
@@ -167,6 +183,10 @@ std::vector<dropped_object> dropping::users_of(object_parts const& parts, droppe
             });
             return keys;
         }
+        case object_kind::cast: {
+            auto const users = users_of_cast(session_, id_of_part(object));
+            return parts.users({}, [&](object_part const& part) { return users.contains(part.self); });
+        }
         case object_kind::routine:
         case object_kind::operator_: {
             auto const callers = callers_of(session_, object.id);
@@ -197,6 +217,10 @@ bool dropping::goes_unasked(dropped_object const& object) const {
         case object_kind::type: {
             auto const& range = session_.edit().now().type(object.id)->range;
             return range && range->is_multirange;
+        }
+        case object_kind::table: {
+            auto const table = session_.edit().now().table(object.id);
+            return table->is_partition() && going_whole_.contains(table->parents.front());
         }
         case object_kind::collation: return false;  // kept with its schema, but in it as a table is
         case object_kind::column_default:
@@ -293,8 +317,13 @@ void dropping::remove(dropped_object const& object) {
             return;
         case object_kind::policy: return remove_policy(session_, object.id, object.name);
         case object_kind::trigger: return remove_trigger(session_, object.id, object.name);
+        case object_kind::cast: {
+            schema::database_descriptor database = *edit.now().database(object.id);
+            std::erase_if(database.casts, [&](auto const& cast) { return cast.id == id_of_part(object); });
+            return edit.put(std::move(database));
+        }
         case object_kind::extension: return remove_extension(session_, object);
-        case object_kind::statistics: return remove_statistics(session_, id_of_statistics(object));
+        case object_kind::statistics: return remove_statistics(session_, id_of_part(object));
         case object_kind::attribute: return remove_attribute(session_, object.id, object.name);
         case object_kind::column: return remove_column(session_, object.id, object.name);
         case object_kind::foreign_key: return remove_foreign_key(session_, object.id, object.name);
@@ -331,6 +360,9 @@ void dropping::remove_table(schema::object_id id) {
     auto table = edit.now().table(id);
     if (!table) return;
     session_.lock_for_definition(id);
+    if (table->is_partitioned()) {
+        for (schema::object_id const partition : table->children) remove_table(partition);
+    }
     erase_all(session_, id);
     for (auto const& index : table->indexes) {
         if (!index.primary) erase_all(session_, index.id);
@@ -353,6 +385,10 @@ void remove_foreign_key(session_context& session, schema::object_id table_id, st
     schema::catalog_edit& edit = session.edit();
     if (!edit.now().table(table_id)) return;
     session.lock_for_definition(table_id);
+    each_attached_key(session, table_id, std::string(name),
+                      [&](schema::object_id id, schema::foreign_key_descriptor const& own) {
+                          remove_foreign_key(session, id, own.name);
+                      });
     session.context().checks->drop_constraint(table_id, std::string(name));
     schema::table_descriptor table = *edit.now().table(table_id);
     std::vector<schema::object_id> targets;
@@ -421,6 +457,7 @@ void require_right_to_drop(session_context& session, schema::relation_reference 
 
 void drop_index(session_context& session, schema::relation_reference found) {
     session.lock_for_definition(found.table);
+    table_alteration(session, {}, found.table).remove_attached_indexes(found.id);
     schema::table_descriptor table = *session.edit().now().table(found.table);
     auto index =
         std::find_if(table.indexes.begin(), table.indexes.end(), [&](auto const& one) { return one.id == found.id; });
@@ -436,7 +473,7 @@ void drop_index(session_context& session, schema::relation_reference found) {
 
 bool is_behind(schema::index_descriptor const& index, schema::table_descriptor const& table,
                schema::foreign_key_descriptor const& key) {
-    if (key.referenced_table != table.id) return false;
+    if (key.referenced_table != table.id || !key.parent_key.empty()) return false;
     auto const* const behind = schema::target_index(table, key);
     return behind != nullptr && behind->id == index.id;
 }
@@ -557,6 +594,14 @@ std::string drop(session_context& session, ast node, std::string_view) {
             case schema::relation_type::sequence: plan.target({object_kind::sequence, found->id, {}}); break;
             case schema::relation_type::index:
                 for (auto const& index : session.edit().now().table(found->table)->indexes) {
+                    if (index.id == found->id && index.parent_index != 0) {
+                        auto const parent =
+                            schema::partition_parent(session.edit().now(), *session.edit().now().table(found->table));
+                        auto const above =
+                            std::ranges::find(parent->indexes, index.parent_index, &schema::index_descriptor::id);
+                        plan.refuse_attached({object_kind::index, found->table, index.name},
+                                             {object_kind::index, parent->id, above->name});
+                    }
                     if (index.id == found->id && index.is_exclusion())
                         refuse_constraint_index(*session.edit().now().table(found->table), index);
                 }

@@ -18,6 +18,9 @@ namespace phantomdb::sql::ddl {
 /// What CREATE INDEX says, bound; without id and name.
 schema::index_descriptor read_index(session_context& session, schema::table_descriptor const& table, ast node,
                                     std::string_view text);
+/// Binds the elements of PARTITION BY like the keys of an index. `written` has the text of each.
+schema::index_descriptor read_partition_key(session_context& session, schema::table_descriptor const& table,
+                                            ast_list elements, std::vector<std::string_view> const& written);
 /// The names of keys and included columns, all different.
 std::vector<std::string> index_column_names(schema::table_descriptor const& table,
                                             schema::index_descriptor const& index);

@@ -8,8 +8,8 @@
 #include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/declared_collations.hpp>
 #include <phantomdb/sql/bind/immutability.hpp>
-#include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/exclusion.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
@@ -347,6 +347,24 @@ schema::index_descriptor read_index(session_context& session, schema::table_desc
     return index;
 }
 
+schema::index_descriptor read_partition_key(session_context& session, schema::table_descriptor const& table,
+                                            ast_list elements, std::vector<std::string_view> const& written) {
+    schema::index_descriptor index;
+    for (ast element : elements)
+        index.keys.push_back(read_index_key(session, table, element, written[index.keys.size()]));
+    index_binder(session, table, index).run();
+    if (index.is_definition_only() || !schema::paths_of(index).empty())
+        throw error(errc::feature_not_supported, "this partition key expression is not supported");
+    for (std::size_t i = 0; i < elements.size(); ++i) {
+        schema::index_key& key = index.keys[i];
+        check_operator_class(elements[i].list("opclass"), schema::type_of_key(table, key).id, index.method);
+        if (!key.operator_class.ends_with("_pattern_ops")) key.operator_class.clear();
+        key.sort_version.clear();  // No sort keys are stored.
+    }
+    index.stored_columns.clear();
+    return index;
+}
+
 std::vector<std::string> index_column_names(schema::table_descriptor const& table,
                                             schema::index_descriptor const& index) {
     std::vector<std::string> names;
@@ -445,6 +463,9 @@ std::vector<std::string*> index_texts(schema::table_descriptor& table) {
         for (auto& key : index.keys) {
             if (key.column < 0) texts.push_back(&key.expression);
         }
+    }
+    for (auto& key : table.partition_key.keys) {
+        if (key.column < 0) texts.push_back(&key.expression);
     }
     return texts;
 }

@@ -40,6 +40,9 @@ void refuse_breaking_inheritance(session_context& session, schema::object_id tab
 /// Whether the command holds for each descendant as it stands. New and dropped columns and checks go down a generation at a time.
 bool is_repeated_for_descendants(schema::table_descriptor const& table, ast command);
 
+/// Throws `datatype_mismatch` unless the table has all columns and checks of its new parent.
+void require_definition_of_parent(session_context const& session, schema::table_descriptor const& child,
+                                  schema::table_descriptor const& parent);
 /// 42804 or 42P21 unless the child's column can stand for that of its parent.
 void require_matching_column(schema::table_descriptor const& child, schema::column_descriptor const& own,
                              schema::column_descriptor const& of_parent);

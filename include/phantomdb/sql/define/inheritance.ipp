@@ -5,6 +5,7 @@
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partition_rules.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 
@@ -86,6 +87,10 @@ bool give_check(session_context& session, schema::object_id id, schema::check_de
     auto const* const own = schema::find_check(child, name);
     if (own != nullptr && is_same_stored_text(session, &child, own->expression, of_parent.expression)) {
         require_as_strict(child, *own, of_parent, "relation");
+        if (child.is_partition()) {
+            std::ranges::find(child.checks, name, &schema::check_descriptor::name)->is_local = false;
+            session.edit().put(child);
+        }
         session.note(severity::notice, sqlstate{"00000"},
                      "merging constraint \"" + name + "\" with inherited definition");
         return false;
@@ -115,6 +120,11 @@ std::shared_ptr<schema::table_descriptor const> parent_named(session_context& se
     if (!parent || parent->filled_by != 0)
         throw error(errc::wrong_object_type,
                     "inherited relation \"" + name.name + "\" is not a table or foreign table");
+    if (parent->is_partitioned() || parent->is_partition()) {
+        throw error(errc::wrong_object_type, std::string("cannot inherit from ") +
+                                                 (parent->is_partitioned() ? "partitioned table \"" : "partition \"") +
+                                                 parent->name + "\"");
+    }
     if (std::ranges::count(child.parents, parent->id) > 0)
         throw error(errc::duplicate_table, "relation \"" + parent->name + "\" would be inherited from more than once");
     refuse_system_objects(parent->schema, parent->name);
@@ -138,6 +148,12 @@ void remove_child(session_context& session, schema::object_id parent, schema::ob
     session.edit().put(std::move(next));
 }
 
+void require_definition_of_parent(session_context const& session, schema::table_descriptor const& child,
+                                  schema::table_descriptor const& parent) {
+    require_columns_of_parent(session, child, parent);
+    require_checks_of_parent(session, child, parent);
+}
+
 void attach_to_parent(session_context& session, schema::object_id id, ast range) {
     schema::table_descriptor child = *session.edit().now().table(id);
     auto const parent = parent_named(session, range, child);
@@ -148,8 +164,7 @@ void attach_to_parent(session_context& session, schema::object_id id, ast range)
     }
     // Else two transactions could each close one half of a circle.
     for (auto const& descendant : descendants) session.lock_for_definition(descendant->id);
-    require_columns_of_parent(session, child, *parent);
-    require_checks_of_parent(session, child, *parent);
+    require_definition_of_parent(session, child, *parent);
     child.parents.push_back(parent->id);
     session.edit().put(std::move(child));
     add_child(session, parent->id, id);
@@ -213,6 +228,7 @@ void require_stack_for_children() {
 void refuse_breaking_inheritance(session_context& session, schema::object_id id, ast command, bool only) {
     schema::catalog const& now = session.edit().now();
     auto const table = now.table(id);
+    refuse_breaking_partitions(now, *table, command, only);
     if (table->parents.empty() && table->children.empty()) return;
     std::string_view const what = command.text("subtype");
     std::string const name(command.text("name")), quoted = "\"" + name + "\"";

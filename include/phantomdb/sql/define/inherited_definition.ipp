@@ -67,6 +67,34 @@ void table_builder::inherit(ast_list parents) {
     }
 }
 
+void table_builder::copy_definition(schema::table_descriptor const& parent) {
+    inherit_columns(parent);
+    inherit_checks(parent);
+}
+
+void table_builder::add_column_options(ast definition) {
+    std::string const name(definition.text("colname"));
+    if (table.find_column(name) < 0) throw error(errc::undefined_column, "column \"" + name + "\" does not exist");
+    schema::column_descriptor& column = table.columns[place_of_column(name)];
+    column.is_local = true;  // This detects a second mention, until the table is attached.
+    for (ast constraint : definition.list("constraints")) {
+        std::string_view const type = constraint.text("contype");
+        if (type == "CONSTR_IDENTITY")
+            throw error(errc::feature_not_supported, "identity columns are not supported on partitions");
+        if (type == "CONSTR_GENERATED" || (type == "CONSTR_DEFAULT" && is_stored_column(column)))
+            throw error(errc::feature_not_supported, "generated columns are not supported on partitions");
+        if (type == "CONSTR_NOTNULL") {
+            column.not_null = true;
+        } else if (type == "CONSTR_DEFAULT") {
+            take_default_of(column, {});
+            set_default(column, constraint);
+        } else if (type != "CONSTR_NULL" && !type.starts_with("CONSTR_ATTR")) {
+            add_constraint(constraint, name);
+        }
+    }
+    apply_attributes(definition.list("constraints"));
+}
+
 void table_builder::add_inherited_column(schema::column_descriptor const& of_parent) {
     if (table.columns.size() >= 1600) throw error(errc::too_many_columns, "tables can have at most 1600 columns");
     require_storable(session_, of_parent, schema::row_type_id(table.id));

@@ -29,6 +29,7 @@ enum class object_kind : char {
     attribute,
     collation,
     extension,
+    cast,
     table = static_cast<char>(schema::record_kind::table),
     view = static_cast<char>(schema::record_kind::view),
     sequence = static_cast<char>(schema::record_kind::sequence),
@@ -38,7 +39,7 @@ enum class object_kind : char {
     operator_ = static_cast<char>(schema::record_kind::operator_),
 };
 
-/// An object or a part of one. A part has the `id` of the object that keeps it, and its own `name`; a statistics object its own id as name.
+/// An object or a part of one. A part has the `id` of the object that keeps it, and its own `name`; a statistics object or cast its own id as name.
 struct dropped_object {
     object_kind kind = object_kind::table;
     schema::object_id id = 0;

@@ -6,10 +6,12 @@
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/define/index_configurations.hpp>
 #include <phantomdb/sql/define/object_parts.hpp>
 #include <phantomdb/sql/define/range_type.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
+#include <phantomdb/sql/parse/column_references.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 
 #include <charconv>
@@ -47,6 +49,12 @@ object_parts::object_parts(schema::catalog const& catalog, schema::object_id dat
         }
     });
     for (auto const& [id, table] : catalog.tables()) {
+        for (auto const& key : table->foreign_keys) {
+            auto const target = key.parent_key.empty() ? catalog.table(key.referenced_table) : nullptr;
+            if (!target) continue;
+            for (auto const& partition : schema::partitions_of(catalog, *target))
+                add({{object_kind::foreign_key, id, key.name}, {partition->id}});
+        }
         for (auto const& index : table->indexes) {
             if (auto const configuration = bm25_configuration(catalog, *table, index))
                 add({{object_kind::index, id, index.name}, {configuration}});
@@ -72,6 +80,10 @@ void object_parts::add_parts(Descriptor const& object) {
 void object_parts::add_parts(schema::table_descriptor const& table) {
     add({{object_kind::table, table.id, {}}, {table.schema}});
     add({{object_kind::table, table.id, {}}, {table.parents.begin(), table.parents.end()}});
+    for (auto const& key : table.partition_key.keys)
+        add({{object_kind::table, table.id, {}}, {key.collation.id}, key.expression});
+    for (auto const column : columns_used(table, table.partition_key))
+        add({{object_kind::table, table.id, {}}, uses_of_column(table.columns[static_cast<std::size_t>(column)])});
     for (auto const& column : table.columns) {
         if (column.dropped) continue;
         add({{object_kind::column, table.id, column.name}, uses_of_column(column)});
@@ -84,9 +96,12 @@ void object_parts::add_parts(schema::table_descriptor const& table) {
     for (auto const& check : table.checks) {
         if (!check.origin) add({{object_kind::check, table.id, check.name}, {}, check.expression});
     }
-    for (auto const& key : table.foreign_keys)
-        add({{object_kind::foreign_key, table.id, key.name}, {key.referenced_table}});
+    // The attached parts of a partition are dropped with those of its parent.
+    for (auto const& key : table.foreign_keys) {
+        if (key.parent_key.empty()) add({{object_kind::foreign_key, table.id, key.name}, {key.referenced_table}});
+    }
     for (auto const& index : table.indexes) {
+        if (index.parent_index != 0) continue;
         dropped_object const self{object_kind::index, table.id, index.name};
         add({self, {}, index.predicate});
         if (auto const* const method = find_index_method(index.method_name())) add({self, {method->id}});
@@ -95,14 +110,20 @@ void object_parts::add_parts(schema::table_descriptor const& table) {
             if (key.column < 0) add({self, {}, key.expression});
         }
     }
-    for (auto const& trigger : table.triggers)
-        add({{object_kind::trigger, table.id, trigger.name}, {trigger.routine}, trigger.condition});
+    for (auto const& trigger : table.triggers) {
+        if (trigger.parent_trigger == 0)
+            add({{object_kind::trigger, table.id, trigger.name}, {trigger.routine}, trigger.condition});
+    }
     for (auto const& one : table.statistics)
         add({{object_kind::statistics, table.id, std::to_string(one.id)}, {one.schema}});
 }
 
 void object_parts::add_parts(schema::view_descriptor const& view) {
     std::set<schema::object_id> uses = schema::uses_of(view);
+    for (auto const& trigger : view.triggers) {
+        uses.erase(trigger.routine);
+        add({{object_kind::trigger, view.id, trigger.name}, {trigger.routine}});
+    }
     for (auto const& column : view.columns) uses.merge(uses_of_column(column));
     add({{object_kind::view, view.id, {}}, std::move(uses), view.query, true});
 }
@@ -138,6 +159,9 @@ void object_parts::add_parts(schema::schema_descriptor const& home) {
 void object_parts::add_parts(schema::database_descriptor const& database) {
     for (auto const& extension : database.extensions)
         add({{object_kind::extension, database.id, extension.name}, {extension.schema}});
+    for (auto const& cast : database.casts)
+        add({{object_kind::cast, database.id, std::to_string(cast.id)},
+             {cast.routine, oid_of(cast.source), oid_of(cast.target)}});
 }
 
 void object_parts::add_parts(schema::routine_descriptor const& routine) {

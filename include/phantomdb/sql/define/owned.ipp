@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/policy.hpp>
+#include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 
 #include <algorithm>
@@ -31,6 +32,14 @@ public:
     role_dependents(session_context& session, schema::object_id role) : session_(session), role_(role) {
         schema::catalog const& now = session.edit().now();
         for (guarded_object const& object : guarded_objects(now, std::nullopt)) look_at(now, object);
+        for (auto const& database : now.databases()) {
+            large_object_store(session, database.first).each_object([&](guarded_object const& object) {
+                if (object.owner == role || is_named_in(object.privileges, role))
+                    add(database.first, object.id,
+                        (object.owner == role ? "owner of large object " : "privileges for large object ") +
+                            object.name);
+            });
+        }
         for (auto const& [database, name] : sagas_owned_by(session, role))
             add(database, schema::object_id{UINT32_MAX}, "owner of saga " + name);
         for (auto const& [id, other] : now.roles()) {
@@ -188,6 +197,13 @@ std::string reassign_owned(session_context& session, ast node) {
         if (std::ranges::find(owners, object.owner) != owners.end()) give_to(session, object, next);
     }
     for (schema::object_id const owner : owners) disown_sagas(session, owner, next);
+    large_object_store const store(session);
+    store.each_object([&](guarded_object const& seen) {
+        if (std::ranges::count(owners, seen.owner) == 0) return;
+        guarded_object object = store.lock(seen.id);
+        replace_role(object.privileges, std::exchange(object.owner, next), next);
+        store.store_access(object);
+    });
     return "REASSIGN OWNED";
 }
 
@@ -198,6 +214,14 @@ std::string drop_owned(session_context& session, ast node) {
     for (schema::object_id owner : owners) {
         disown_sagas(session, owner, std::nullopt);
         remove_role_from_policies(session, owner);
+        large_object_store const store(session);
+        store.each_object([&](guarded_object const& seen) {
+            if (seen.owner != owner && !is_named_in(seen.privileges, owner)) return;
+            guarded_object object = store.lock(seen.id);
+            if (object.owner == owner) return store.erase(object.id);
+            forget_role(object.privileges, owner, object.owner, session.edit().now());
+            store.store_access(object);
+        });
         for (guarded_object const& object : guarded_objects(session.edit().now(), std::nullopt)) {
             schema::catalog const& now = session.edit().now();
             schema::object_id const home = object.kind == guarded_kind::schema ? object.id : object.schema;

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/routine.hpp>
+#include <phantomdb/sql/large_objects/store.hpp>
 
 #include <algorithm>
 #include <bit>
@@ -246,6 +247,14 @@ guarded_object granted_relation(session_context& session, ast object, bool wants
     return made;
 }
 
+guarded_object locked_large_object(session_context& session, ast number) {
+    arena memory;
+    std::string const text =
+        number.is("Float") ? std::string(number.text("fval")) : std::to_string(number.number("ival"));
+    return large_object_store(session).lock(
+        static_cast<schema::object_id>(parse_text({type_id::oid}, text, memory, {}).i));
+}
+
 guarded_object granted_type(session_context& session, ast object, bool wants_domain) {
     auto const found = made_type_named(session, object.list("items"));
     if (!found) throw error(errc::feature_not_supported, "privileges on built-in types are not supported");
@@ -302,6 +311,19 @@ std::string grant_privileges(session_context& session, ast node, std::string_vie
         require_known(schema::rights::of_types, domains ? "domain" : "type");
         for (ast one : node.list("objects"))
             change_privileges(session, change, granted_type(session, one, domains), schema::rights::of_types);
+        return tag;
+    }
+    if (type == "OBJECT_LARGEOBJECT") {
+        require_known(all_rights_of('L'), "large object");
+        schema::right_set const rights = change.all ? all_rights_of('L') : change.rights;
+        for (ast one : node.list("objects")) {
+            guarded_object object = locked_large_object(session, one);
+            change_list(session, change, object, object.privileges, rights,
+                        best_grantor(session, object, object.privileges, rights),
+                        "\"large object " + object.name + "\"");
+            object.is_default = false;
+            large_object_store(session).store_access(object);
+        }
         return tag;
     }
     if (is_routine_type(type)) {
@@ -389,6 +411,19 @@ std::string alter_default_privileges(session_context& session, ast node) {
 }
 
 // ---- owners ----
+
+std::string alter_large_object(session_context& session, ast node) {
+    session.edit();
+    guarded_object object = locked_large_object(session, node["object"]);
+    schema::object_id const owner = role_of(session, node["newowner"])->id;
+    if (owner != object.owner) {
+        require_owner(session.catalog(), session.role, object);
+        require_membership(session, owner);
+        replace_role(object.privileges, std::exchange(object.owner, owner), owner);
+        large_object_store(session).store_access(object);
+    }
+    return "ALTER LARGE OBJECT";
+}
 
 void give_to(session_context& session, guarded_object const& object, schema::object_id owner) {
     schema::object_access access = access_of(session.edit().now(), object);

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/enumeration.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 
@@ -118,6 +119,11 @@ void rename_constraint(session_context& session, schema::object_id id, std::stri
         throw error(errc::undefined_object,
                     "constraint \"" + from + "\" for table \"" + table.name + "\" does not exist");
     }
+    each_attached_key(session, id, from, [&](schema::object_id partition, schema::foreign_key_descriptor const&) {
+        change_table(session, partition, [&](schema::table_descriptor& next) {
+            std::ranges::find(next.foreign_keys, from, &schema::foreign_key_descriptor::parent_key)->parent_key = to;
+        });
+    });
     session.context().checks->rename_constraint(id, from, to);
     session.edit().put(std::move(table));
 }

@@ -133,6 +133,7 @@ private:
 
     void change(schema::collation_descriptor& collation) const { apply(collation.id); }
     void change(schema::extension_descriptor& extension) const { apply(extension.id, extension.schema); }
+    void change(schema::cast_descriptor& cast) const { apply(cast.id, cast.source, cast.target, cast.routine); }
     void change(schema::schema_descriptor& place) const { apply(place.id, place.database, place.collations); }
 
     void change(schema::column_descriptor& column) const {
@@ -141,21 +142,24 @@ private:
     }
     void change(schema::index_key& key) const { apply(key.expression, key.code, key.collation); }
     void change(schema::index_descriptor& index) const {
-        apply(index.id, index.keys, index.predicate, index.predicate_code, index.routine_bodies);
+        apply(index.id, index.parent_index, index.keys, index.predicate, index.predicate_code, index.routine_bodies);
     }
     void change(schema::check_descriptor& check) const { apply(check.expression, check.code, check.origin.domain); }
     void change(schema::foreign_key_descriptor& key) const { apply(key.referenced_table); }
     void change(schema::statistics_descriptor& statistics) const { apply(statistics.id, statistics.schema); }
-    void change(schema::trigger_descriptor& trigger) const { apply(trigger.id, trigger.routine, trigger.condition); }
+    void change(schema::trigger_descriptor& trigger) const {
+        apply(trigger.id, trigger.parent_trigger, trigger.routine, trigger.condition);
+    }
     void change(schema::policy_descriptor& policy) const { apply(policy.id, policy.using_view, policy.check_view); }
+    void change(schema::partition_bound& bound) const { apply(bound.lower.values, bound.upper.values, bound.listed); }
     void change(schema::table_descriptor& table) const {
         apply(table.id, table.schema, table.columns, table.indexes, table.checks, table.foreign_keys,
               table.referenced_by, table.statistics, table.triggers, table.filled_by, table.parents, table.children,
-              table.row_security.policies);
+              table.row_security.policies, table.partition_key, table.bound);
     }
 
     void change(schema::view_descriptor& view) const {
-        apply(view.id, view.schema, view.query, view.columns, view.uses, view.fills);
+        apply(view.id, view.schema, view.query, view.columns, view.uses, view.fills, view.triggers);
     }
     void change(schema::sequence_descriptor& sequence) const {
         apply(sequence.id, sequence.schema, sequence.owner_table);

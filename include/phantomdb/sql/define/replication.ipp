@@ -160,6 +160,7 @@ public:
         schema::catalog_edit& edit = session_.edit();
         edit.put(database_);
         for (auto const& [id, table] : session_.catalog().tables()) {
+            if (table->is_partitioned()) check_partitioned_feed(edit.now(), *table);
             if (!can_keep_changes(*table) || edit.now().schema(table->schema)->database != database_.id) continue;
             schema::table_descriptor next = *table;
             if (subscriptions().empty()) next.feed.keeps_versions = false;
@@ -239,6 +240,10 @@ private:
                 return error(errc::invalid_parameter_value,
                              "cannot add relation \"" + table->name + "\" to publication");
             };
+            if (table->is_partitioned()) {
+                throw error(errc::feature_not_supported, "a partitioned table in a publication is not supported")
+                    .with_hint("Name its partitions, or use FOR ALL TABLES.");
+            }
             if (!can_keep_changes(*table))
                 throw refusal().with_detail("It is a temporary table, a system table or a materialized view.");
             if (!has_replica_key(*table)) throw refusal().with_hint("Give it a primary key that is not deferrable.");
@@ -254,7 +259,10 @@ private:
     void set_options(schema::publication_descriptor& publication) {
         for (ast option : node_.list("options")) {
             std::string const name(option.text("defname"));
-            if (name == "publish_via_partition_root") continue;  // there are no partitions
+            if (name == "publish_via_partition_root") {
+                publication.via_root = option_flag(option);
+                continue;
+            }
             if (name != "publish")
                 throw error(errc::syntax_error, "unrecognized publication parameter: \"" + name + "\"");
             std::vector<std::string> words;
@@ -356,6 +364,16 @@ std::string define_replication(session_context& session, ast node, std::string_v
 void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options) {
     set_feed_options(session, table, options, false);
     heed_publications(session.edit().now(), table);
+}
+
+void check_partitioned_feed(schema::catalog const& catalog, schema::table_descriptor const& table) {
+    if (schema::is_temporary(table)) return;
+    for (auto const& publication : catalog.database(catalog.schema(table.schema)->database)->replication.publications) {
+        if (!publication.all_tables || !publication.via_root) continue;
+        throw error(errc::feature_not_supported,
+                    "publish_via_partition_root is not supported for partitioned table \"" + table.name + "\"")
+            .with_hint("Turn the option off in publication \"" + publication.name + "\".");
+    }
 }
 
 void alter_feed(session_context& session, schema::object_id id, ast_list options, bool resets) {

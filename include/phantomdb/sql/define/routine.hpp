@@ -32,6 +32,8 @@ void apply_routine_options(session_context& session, schema::routine_descriptor&
 void require_routine_owner(session_context& session, schema::routine_descriptor const& routine);
 /// OBJECT_FUNCTION, OBJECT_PROCEDURE, OBJECT_AGGREGATE or OBJECT_ROUTINE.
 bool is_routine_type(std::string_view object_type);
+/// Returns the function that an ObjectWithArgs names. Throws `undefined_function`.
+shared_routine function_named(session_context& session, ast object);
 /// The routines that a GRANT or REVOKE names, each once.
 std::vector<guarded_object> granted_routines(session_context& session, ast grant);
 /// ALTER … OWNER TO of what the session's role owns. 42501 unless it belongs to `owner`, who may create in the object's schema.
@@ -42,12 +44,17 @@ void give_if_allowed(session_context& session, guarded_object const& object, sch
 /// Runs CREATE, ALTER, COMMENT ON or DROP OPERATOR and returns the command tag.
 std::string define_operator(session_context& session, ast node, std::string_view text);
 
+// --- casts (cast.ipp)
+
+/// Runs CREATE, COMMENT ON or DROP CAST and returns the command tag.
+std::string define_cast(session_context& session, ast node, std::string_view text);
+
 // --- triggers (trigger.ipp)
 
 /// Runs CREATE, ALTER, COMMENT ON or DROP TRIGGER and returns the command tag.
 std::string define_trigger(session_context& session, ast node, std::string_view text);
 /// ALTER TABLE … ENABLE or DISABLE TRIGGER; returns false for any other command.
-bool switch_triggers(session_context& session, schema::object_id table, ast command);
+bool switch_triggers(session_context& session, schema::object_id table, ast command, bool only);
 /// Binds a query that may name the rows NEW and OLD of a table. `is_stored` says that it names routines with their
 /// schemas, as stored text does.
 bound_statement bind_over_trigger_rows(session_context& session, parsed_script const& query, schema::object_id table,
@@ -65,6 +72,8 @@ void refuse_triggers_on_column(schema::table_descriptor const& table, std::strin
 std::string routine_description(session_context& session, schema::object_id routine);
 /// The definitions whose stored SQL calls a routine or uses an operator.
 std::set<dropped_object> callers_of(session_context& session, schema::object_id id);
+/// Returns the definitions whose stored SQL needs a cast of the catalog. It binds all of them.
+std::set<dropped_object> users_of_cast(session_context& session, schema::object_id id);
 /// Each definition of the database that calls a routine or uses an operator, with the id of that; for pg_depend.
 std::vector<std::pair<dropped_object, schema::object_id>> stored_calls(session_context& session);
 /// Before a routine gets another name: writes `to`, which has its schema, into the definitions that call it.

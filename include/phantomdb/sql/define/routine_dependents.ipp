@@ -58,6 +58,8 @@ void visit_calling_texts(name_space const&, schema::table_descriptor& table, cal
         visit({owner, index.predicate, "SELECT (", from});
         for (schema::index_key& key : index.keys) visit({owner, key.expression, "SELECT (", from});
     }
+    for (schema::index_key& key : table.partition_key.keys)
+        visit({{object_kind::table, table.id, {}}, key.expression, "SELECT (", from});
     for (schema::trigger_descriptor& trigger : table.triggers)
         visit({{object_kind::trigger, table.id, trigger.name}, trigger.condition, "SELECT "});
 }
@@ -244,6 +246,20 @@ std::size_t named_output(parsed_script const& trial) {
 }
 
 }  // namespace
+
+std::set<dropped_object> users_of_cast(session_context& session, schema::object_id id) {
+    std::set<dropped_object> users;
+    each_calling_text(session, [&](calling_text const& piece) {
+        if (piece.text.empty()) return;
+        try {
+            if (std::ranges::count(bind_calling_text(session, piece, parse(piece.query())).casts, id) > 0)
+                users.insert(piece.owner);
+        } catch (error const&) {  // Text that is invalid already does not depend on the cast.
+            session.cancel.check();
+        }
+    });
+    return users;
+}
 
 void rename_field_in_texts(session_context& session, schema::object_id type, std::string const& from,
                            std::string const& to) {

@@ -43,6 +43,9 @@ bool is_moved_online(session_context& session, schema::object_id table, schema::
 void ask_for_engine(session_context& session, schema::object_id object, schema::engine wanted);
 /// Of an object that was dropped while it moved: what the move has noted since.
 void forget_engine(session_context& session, schema::object_id object);
+/// Visits the newest rows that a table stores itself. The caller has locked it.
+void each_stored_row(session_context& session, schema::table_layout const& layout,
+                     function_ref<void(schema::row_reference)> visit);
 /// Runs a query and shows its rows.
 void each_row_of(session_context& session, prepared_statement const& source, std::span<nullable_datum const> parameters,
                  std::function<void(schema::row_reference)> const& visit);

@@ -95,6 +95,19 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
     });
 }
 
+void each_stored_row(session_context& session, schema::table_layout const& layout,
+                     function_ref<void(schema::row_reference)> visit) {
+    require_newest_rows(session, layout.table->id);
+    std::vector<datum> values;
+    std::vector<std::uint8_t> nulls;
+    each_stored_batch(session, layout.table->id, [&](std::span<storage::slice const> rows) {
+        for (storage::slice const& row : rows) {
+            layout.decode(row.value, values, nulls);
+            visit({values.data(), nulls.data()});
+        }
+    });
+}
+
 void verify_check(session_context& session, schema::table_descriptor const& table,
                   schema::check_descriptor const& check) {
     require_newest_rows(session, table.id);
@@ -307,7 +320,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
             nulls[c] = cell.null;
         }
         try {
-            writer.insert(*layout, {values.data(), nulls.data()});
+            writer.insert_stored(*layout, {values.data(), nulls.data()});
         } catch (error& wrong) {
             if (wrong.code == errc::exclusion_violation) exec::reword_for_new_constraint(wrong);
             if (wrong.code != errc::unique_violation) throw;

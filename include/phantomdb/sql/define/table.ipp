@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
@@ -27,8 +28,15 @@ void refuse_unsupported_table(session_context& session, ast node) {
     auto unsupported = [](std::string_view what) {
         return error(errc::feature_not_supported, std::string(what) + " are not supported");
     };
-    if (node["partbound"]) throw unsupported("partitions");
-    if (node["partspec"]) throw unsupported("partitioned tables");
+    if (node["partspec"] && !node["partbound"] && node.has("inhRelations"))
+        throw error(errc::invalid_object_definition, "cannot create partitioned table as inheritance child");
+    if (node["partspec"] && node.has("accessMethod"))
+        throw error(errc::feature_not_supported,
+                    "specifying a table access method is not supported on a partitioned table");
+    if (node["partspec"] && node.has("options")) {
+        throw error(errc::invalid_parameter_value,
+                    "unrecognized parameter \"" + std::string(node.list("options").front().text("defname")) + "\"");
+    }
     if (node["ofTypename"]) throw unsupported("typed tables");
     refuse_tablespace(node.text("tablespacename"));
     check_storage_parameters(session, node.list("options"), false);
@@ -74,19 +82,34 @@ std::string create_table(session_context& session, ast node, std::string_view te
     if (node["relation"].text("relpersistence") == "u") note_logged(session, "table", start.name);
     start.access = new_access(session, 'r', place->id);
     set_commit_action(session, start, node.text("oncommit"));
-    begin_feed(session, start, node.list("options"));
+    if (!node["partspec"]) begin_feed(session, start, node.list("options"));
     session.made_here(start.id);
     table_builder builder(session, text, std::move(start), true);
-    builder.inherit(node.list("inhRelations"));
+    auto const parent =
+        node["partbound"] ? partitioned_parent(session, node.list("inhRelations").front(), builder.table) : nullptr;
+    schema::partition_bound bound;
+    if (parent) {
+        bound = read_partition_bound(session, *parent, name.name, node["partbound"], text);
+        builder.copy_definition(*parent);
+    } else {
+        builder.inherit(node.list("inhRelations"));
+    }
     std::vector<ast> constraints;
     for (ast element : node.list("tableElts")) {
-        if (element.is("ColumnDef")) builder.add_column(element);
+        if (element.is("ColumnDef") && parent) builder.add_column_options(element);
+        else if (element.is("ColumnDef")) builder.add_column(element);
         else if (element.is("TableLikeClause")) builder.add_like(element);
         else constraints.push_back(element);
     }
     for (ast constraint : constraints) builder.add_constraint(constraint);
     set_place_options(builder.table, node.list("options"), option_clause::with);
     builder.finish();
+    if (node["partspec"]) {
+        set_partition_key(session, builder.table.id, node["partspec"], text);
+        alter_feed(session, builder.table.id, node.list("options"), false);
+        check_partitioned_feed(session.edit().now(), *session.edit().now().table(builder.table.id));
+    }
+    if (parent) add_partition(session, parent->id, builder.table.id, std::move(bound));
     return "CREATE TABLE";
 }
 
@@ -227,6 +250,9 @@ std::string create_index(session_context& session, ast node, std::string_view te
     auto before = table_named(session, name_of(node["relation"]), text);
     require_relation_owner(session, {schema::relation_type::table, before->id, 0});
     refuse_tablespace(node.text("tableSpace"));
+    if (node.flag("concurrent") && before->is_partitioned())
+        throw error(errc::feature_not_supported,
+                    "cannot create index on partitioned table \"" + before->name + "\" concurrently");
     if (node.flag("concurrent")) note_waiting_writers(session);
     session.lock_for_definition(before->id);
     schema::table_descriptor table = *session.edit().now().table(before->id);
@@ -248,6 +274,7 @@ std::string create_index(session_context& session, ast node, std::string_view te
     session.edit().put(table);
     session.finish_edit();
     fill_index(session, *session.catalog().table(table.id), table.indexes.size() - 1);
+    pass_index_down(session, table.id, index.id, !node["relation"].flag("inh"));
     return "CREATE INDEX";
 }
 
@@ -258,6 +285,11 @@ namespace {
 void rebuild_indexes(session_context& session, schema::table_descriptor const& given, schema::object_id only,
                      bool verbose) {
     auto const is_meant = [&](schema::index_descriptor const& index) { return only == 0 || index.id == only; };
+    if (only != 0) {
+        each_attached_index(session, given.id, only, [&](schema::object_id id, schema::index_descriptor const& own) {
+            rebuild_indexes(session, *session.catalog().table(id), own.id, verbose);
+        });
+    }
     auto const* primary = given.primary_key();
     if (primary != nullptr && is_meant(*primary) && schema::has_documents_by_bytes(given, *primary)) {
         return rewrite(session, given);
@@ -311,6 +343,11 @@ std::string reindex(session_context& session, ast node, std::string_view text) {
         require_relation_owner(session, {schema::relation_type::table, target->id, 0});
         auto const table = lock_table(session, name_of(node["relation"]), text, &session_context::lock_for_definition);
         rebuild_indexes(session, *table, 0, verbose);
+        for (auto const& partition : schema::partitions_of(session.catalog(), *table)) {
+            session.lock_for_definition(partition->id);
+            session.catch_up_with_definitions({partition});
+            rebuild_indexes(session, *session.catalog().table(partition->id), 0, verbose);
+        }
         return "REINDEX";
     }
     if (kind == "REINDEX_OBJECT_INDEX") {
@@ -370,6 +407,10 @@ truncation truncated_tables(session_context& session, ast node, std::string_view
         require_any_right(session.catalog(), session.role, guarded_object_of(session.catalog(), *table),
                           schema::rights::truncate);
         if (std::ranges::count(tables, table) == 0) tables.push_back(table);
+        if (!relation.flag("inh") && table->is_partitioned()) {
+            throw error(errc::wrong_object_type, "cannot truncate only a partitioned table")
+                .with_hint("Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.");
+        }
         if (!relation.flag("inh")) continue;
         for (auto& descendant : schema::descendants_of(session.catalog(), *table)) {
             if (std::ranges::count(tables, descendant) == 0) tables.push_back(std::move(descendant));
@@ -379,7 +420,12 @@ truncation truncated_tables(session_context& session, ast node, std::string_view
     bool cascade = node.text("behavior") == "DROP_CASCADE";
     for (std::size_t i = 0; i < tables.size(); ++i) {
         auto const table = tables[i];
-        for (schema::object_id id : table->referenced_by) {
+        std::vector<schema::object_id> referring = table->referenced_by;
+        for (auto const& ancestor : schema::partition_ancestors(session.catalog(), *table)) {
+            if (std::ranges::count(tables, ancestor) == 0)
+                referring.insert(referring.end(), ancestor->referenced_by.begin(), ancestor->referenced_by.end());
+        }
+        for (schema::object_id id : referring) {
             auto child = session.catalog().table(id);
             if (!child || std::find(tables.begin(), tables.end(), child) != tables.end()) continue;
             if (!cascade) {

@@ -24,6 +24,10 @@ public:
 
     /// Drops a column with all that depends on it.
     void remove(std::string const& name) { drop_column(name, true, true); }
+    /// Builds an index like one of the partitioned table, and returns its ID.
+    schema::object_id copy_index(schema::table_descriptor const& parent, schema::index_descriptor index);
+    /// Drops the indexes of partitions that are attached to one of this table.
+    void remove_attached_indexes(schema::object_id index);
 
 private:
     std::shared_ptr<schema::table_descriptor const> now() { return session_.edit().now().table(id_); }
@@ -114,10 +118,10 @@ private:
     void switch_foreign_keys(bool disables);
     void require_index(std::string const& name);
     void finish(table_builder& builder, bool validate_now);
-    void pass_checks_down(table_builder const& builder);
+    void pass_constraints_down(table_builder const& builder);
     void add_constraint(ast constraint);
     void validate(std::string const& name);
-    void set_deferral(ast constraint);
+    void set_deferral(std::string const& name, ast constraint);
     /// Removes an index; where it was the primary key, the rows get numbers for keys.
     void remove_index(std::size_t at);
     void drop_constraint(std::string const& name, bool cascade, bool missing_ok);

@@ -3,7 +3,9 @@
 
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/text_search_names.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/bind/settled_text.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/parse/ast_walk.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -40,7 +42,51 @@ error trigger_exists(schema::table_descriptor const& table, std::string const& n
 void put_triggers(session_context& session, schema::table_descriptor table) {
     session.lock_for_definition(table.id);
     std::ranges::sort(table.triggers, {}, &schema::trigger_descriptor::name);
-    session.edit().put(std::move(table));
+    if (!table.is_view) return session.edit().put(std::move(table));
+    schema::view_descriptor view = *session.edit().now().view(table.id);
+    view.triggers = std::move(table.triggers);
+    session.edit().put(std::move(view));
+}
+
+schema::table_descriptor relation_with_triggers(session_context& session, written_name const& name) {
+    auto const relation = find(session, name);
+    auto const view = relation ? session.edit().now().view(relation->id) : nullptr;
+    return view ? *schema::as_table(*view) : *table_named(session, name, {});
+}
+
+void check_view_trigger(std::string const& view, schema::trigger_descriptor const& trigger, ast node, bool is_instead) {
+    auto const refuse_if = [&](bool is_wrong, char const* detail) {
+        if (is_wrong) throw error(errc::wrong_object_type, "\"" + view + "\" is a view").with_detail(detail);
+    };
+    refuse_if(trigger.each_row && !is_instead, "Views cannot have row-level BEFORE or AFTER triggers.");
+    refuse_if(trigger.is_for(schema::trigger_event::truncate), "Views cannot have TRUNCATE triggers.");
+    if (is_instead && !trigger.each_row)
+        throw error(errc::feature_not_supported, "INSTEAD OF triggers must be FOR EACH ROW");
+    if (node.has("whenClause"))
+        throw error(errc::feature_not_supported, std::string(is_instead ? "INSTEAD OF triggers" : "triggers on views") +
+                                                     " cannot have WHEN conditions");
+    if (is_instead && node.has("columns"))
+        throw error(errc::feature_not_supported, "INSTEAD OF triggers cannot have column lists");
+    refuse_if(node.has("transitionRels"), "Triggers on views cannot have transition tables.");
+}
+
+/// Applies a change to the copies of a trigger in all partitions.
+void change_attached_triggers(session_context& session, schema::object_id id, schema::object_id trigger,
+                              function_ref<void(schema::table_descriptor&, schema::trigger_descriptor&)> change) {
+    each_attached_trigger(session, id, trigger,
+                          [&](schema::object_id partition, schema::trigger_descriptor const& own) {
+                              schema::table_descriptor table = *session.edit().now().table(partition);
+                              change(table, named_trigger(table, own.name));
+                              put_triggers(session, std::move(table));
+                              change_attached_triggers(session, partition, own.id, change);
+                          });
+}
+
+void remove_attached_triggers(session_context& session, schema::object_id id, schema::object_id trigger) {
+    each_attached_trigger(session, id, trigger,
+                          [&](schema::object_id partition, schema::trigger_descriptor const& own) {
+                              remove_trigger(session, partition, own.name);
+                          });
 }
 
 /// The text of WHEN, as the catalog keeps it.
@@ -118,12 +164,12 @@ void create_trigger(session_context& session, ast node, std::string_view text) {
     constexpr std::int64_t before = 2, instead = 64;
     schema::catalog const& now = session.edit().now();
     written_name const name = name_of(node["relation"]);
-    if (auto const relation = find(session, name); relation && relation->type == schema::relation_type::view)
-        throw error(errc::feature_not_supported, "triggers on views are not supported");
-    schema::table_descriptor table = *table_named(session, name, {});
+    schema::table_descriptor table = relation_with_triggers(session, name);
     refuse_system_objects(table.schema, table.name);
-    require_any_right(now, session.role, guarded_object_of(now, table), schema::rights::trigger);
-    if (node.number("timing") == instead)
+    require_any_right(now, session.role,
+                      table.is_view ? guarded_object_of(now, *now.view(table.id)) : guarded_object_of(now, table),
+                      schema::rights::trigger);
+    if (node.number("timing") == instead && !table.is_view)
         throw error(errc::wrong_object_type, "\"" + table.name + "\" is a table")
             .with_detail("Tables cannot have INSTEAD OF triggers.");
     if (node.has("constrrel"))
@@ -132,11 +178,12 @@ void create_trigger(session_context& session, ast node, std::string_view text) {
     schema::trigger_descriptor trigger;
     trigger.name = node.text("trigname");
     trigger.events = static_cast<std::uint8_t>(node.number("events"));
-    trigger.before = node.number("timing") == before;
+    trigger.before = (node.number("timing") & (before | instead)) != 0;
     trigger.each_row = node.flag("row");
     trigger.constraint = node.flag("isconstraint");
     trigger.deferrable = node.flag("deferrable");
     trigger.initially_deferred = node.flag("initdeferred");
+    if (table.is_view) check_view_trigger(table.name, trigger, node, node.number("timing") == instead);
     if (trigger.each_row && trigger.is_for(schema::trigger_event::truncate))
         throw error(errc::feature_not_supported, "TRUNCATE FOR EACH ROW triggers are not supported");
     for (ast transition : node.list("transitionRels")) add_transition_table(trigger, transition, node.has("columns"));
@@ -149,13 +196,17 @@ void create_trigger(session_context& session, ast node, std::string_view text) {
             throw error(errc::duplicate_column, "column \"" + std::string(column) + "\" specified more than once");
     }
     if (auto* const known = find_trigger(table, trigger.name)) {
-        if (!node.flag("replace") || known->constraint) throw trigger_exists(table, trigger.name);
+        if (!node.flag("replace") || known->constraint || known->parent_trigger != 0)
+            throw trigger_exists(table, trigger.name);
+        if (!trigger.each_row) remove_attached_triggers(session, table.id, known->id);
         trigger.id = known->id, trigger.comment = known->comment;
-        *known = std::move(trigger);
+        *known = trigger;
     } else {
         trigger.id = session.new_id();
-        table.triggers.push_back(std::move(trigger));
+        table.triggers.push_back(trigger);
     }
+    session.lock_for_definition(table.id);
+    if (table.is_partitioned()) pass_trigger_down(session, table.id, trigger, node.flag("replace"));
     put_triggers(session, std::move(table));
 }
 
@@ -174,21 +225,36 @@ void change_trigger(session_context& session, ast node) {
     }
     if (node.flag("missing_ok")) {
         auto const there = find(session, relation);
-        auto const home = there ? session.edit().now().table(there->id) : nullptr;
+        auto const home = there ? schema::table_or_view(session.edit().now(), there->id) : nullptr;
         if (!home || std::ranges::count(home->triggers, name, &schema::trigger_descriptor::name) == 0)
             return session.note(severity::notice, {},
                                 (there ? "trigger \"" + name + "\" for " : "") + "relation \"" + relation.text() +
                                     "\" does not exist, skipping");
     }
-    schema::table_descriptor table = *table_named(session, relation, {});
+    schema::table_descriptor table = relation_with_triggers(session, relation);
     schema::trigger_descriptor& trigger = named_trigger(table, name);
-    require_relation_owner(session, {schema::relation_type::table, table.id, 0},
+    require_relation_owner(session,
+                           {table.is_view ? schema::relation_type::view : schema::relation_type::table, table.id, 0},
                            node.is("RenameStmt") ? "table" : "relation");
+    if (trigger.parent_trigger != 0 && node.is("RenameStmt"))
+        throw error(errc::feature_not_supported,
+                    "cannot rename trigger \"" + name + "\" on table \"" + table.name + "\"");
+    if (trigger.parent_trigger != 0 && node.is("DropStmt")) {
+        dropping(session).refuse_attached({object_kind::trigger, table.id, name},
+                                          {object_kind::trigger, table.parents.front(), name});
+    }
     if (node.is("DropStmt")) return remove_trigger(session, table.id, name);
     std::string const new_name(node.text("newname"));
-    if (node.is("CommentStmt")) trigger.comment = node.text("comment");
-    else if (new_name != name && find_trigger(table, new_name)) throw trigger_exists(table, new_name);
-    else trigger.name = new_name;
+    auto const set_name = [&](schema::table_descriptor& owner, schema::trigger_descriptor& own) {
+        if (new_name != name && find_trigger(owner, new_name)) throw trigger_exists(owner, new_name);
+        own.name = new_name;
+    };
+    if (node.is("CommentStmt")) {
+        trigger.comment = node.text("comment");
+    } else {
+        set_name(table, trigger);
+        change_attached_triggers(session, table.id, trigger.id, set_name);
+    }
     put_triggers(session, std::move(table));
 }
 
@@ -223,7 +289,7 @@ std::string define_trigger(session_context& session, ast node, std::string_view 
     return node.is("DropStmt") ? "DROP TRIGGER" : node.is("CommentStmt") ? "COMMENT" : "ALTER TRIGGER";
 }
 
-bool switch_triggers(session_context& session, schema::object_id id, ast command) {
+bool switch_triggers(session_context& session, schema::object_id id, ast command, bool only) {
     std::string_view const what = command.text("subtype");
     if (what.find("Trig") == what.npos) return false;
     char const state = what.starts_with("AT_Disable")   ? 'D'
@@ -231,16 +297,21 @@ bool switch_triggers(session_context& session, schema::object_id id, ast command
                        : what == "AT_EnableReplicaTrig" ? 'R'
                                                         : 'O';
     schema::table_descriptor table = *session.edit().now().table(id);
-    if (command.has("name")) named_trigger(table, std::string(command.text("name"))).enabled = state;
-    else
-        for (schema::trigger_descriptor& trigger : table.triggers) trigger.enabled = state;
+    auto const set_state = [&](schema::trigger_descriptor& trigger) {
+        trigger.enabled = state;
+        if (!only) change_attached_triggers(session, id, trigger.id, [&](auto&, auto& own) { own.enabled = state; });
+    };
+    if (command.has("name")) set_state(named_trigger(table, std::string(command.text("name"))));
+    else std::ranges::for_each(table.triggers, set_state);
     if (!table.triggers.empty()) put_triggers(session, std::move(table));
     return true;
 }
 
 void remove_trigger(session_context& session, schema::object_id id, std::string const& name) {
-    if (!session.edit().now().table(id)) return;  // the table went, too
-    schema::table_descriptor table = *session.edit().now().table(id);
+    auto const before = schema::table_or_view(session.edit().now(), id);
+    if (!before) return;  // the table went, too
+    schema::table_descriptor table = *before;
+    if (auto const* const trigger = find_trigger(table, name)) remove_attached_triggers(session, id, trigger->id);
     std::erase_if(table.triggers, [&](auto const& trigger) { return trigger.name == name; });
     put_triggers(session, std::move(table));
 }

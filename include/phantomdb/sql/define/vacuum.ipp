@@ -1,6 +1,7 @@
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -180,7 +181,10 @@ std::string run_vacuum(session_core& session, ast node, std::string_view text) {
             continue;
         }
         check_columns(*table, named.list("va_cols"));
-        tables.push_back(std::move(table));
+        tables.push_back(table);
+        for (auto& partition : schema::partitions_of(session.catalog(), *table)) {
+            if (may_maintain(session, *partition)) tables.push_back(std::move(partition));
+        }
     }
     if (node.list("rels").empty()) {
         for (auto const& [id, table] : session.catalog().tables()) {

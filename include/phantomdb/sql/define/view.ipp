@@ -75,6 +75,7 @@ void put_view(session_context& session, schema::view_descriptor const& view) {
     if (view.checks_rows == schema::check_option::none) return;
     bind_context context = session.binding();
     context.names.role = 0;
+    context.ignores_view_triggers = !view.triggers.empty();
     parsed_script const trial = parse("DELETE FROM " + quote_name(view.schema_name) + "." + quote_name(view.name));
     try {
         sql::bind(trial.statements().front().node, {}, context);
@@ -190,6 +191,7 @@ std::string create_view(session_context& session, prepared_statement const& prep
         view.access = before->access;
         view.id = before->id;
         view.comment = before->comment;
+        view.triggers = before->triggers;
         if (view.columns.size() < before->columns.size()) {
             throw error(errc::invalid_table_definition, "cannot drop columns from view");
         }

@@ -29,7 +29,7 @@ public:
             if (keys_.size() == most_keys) return;
             if (scan.access != plan::access::primary_equal && scan.access != plan::access::index_equal) continue;
             exec::table_binding const& table = statement.tables[q.relations[scan.relation].table];
-            if (table.produce || scan.any_of != query::none) continue;
+            if (table.produce || table.partitions || scan.any_of != query::none) continue;
             schema::table_layout::index const& index = table.layout->indexes[scan.index];
             std::vector<value> parts;
             for (query::node const part : chosen.list(scan.equal)) {

@@ -5,8 +5,8 @@
 #include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/bind/amount_uses.hpp>
+#include <phantomdb/sql/bind/declared_collations.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
-#include <phantomdb/sql/collation/declared.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/estimation/join_sampler.hpp>
@@ -26,6 +26,7 @@ namespace phantomdb::sql {
 plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_view const& view) {
     plan::table_facts made;
     made.takes_any_bound = true;
+    made.is_partitioned = layout.table->is_partitioned();
     made.has_run_time_scans = layout.table->id >= schema::first_user_id;
     for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
         auto const& index = layout.indexes[i];
@@ -44,7 +45,7 @@ plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_vi
             one.descending.push_back(part.order.descending);
             one.nulls_first.push_back(part.order.nulls_first);
         }
-        one.can_cover = !index.primary && !index.hashed && !index.has_method();
+        one.can_cover = !made.is_partitioned && !index.primary && !index.hashed && !index.has_method();
         if (one.can_cover) {
             for (std::int16_t const column : schema::covered_columns(layout, index)) one.covered.push_back(column);
         }
@@ -83,8 +84,10 @@ bool runs_backwards(query::query_view const& q, query::node number) {
 bool is_stale(compiled_query const& query, exec::sql_view const& view) {
     for (std::size_t i = 0; i < query.tables.size(); ++i) {
         if (query.bound.tables[i]->id < schema::first_user_id) continue;
-        double const now = std::max(static_cast<double>(counted_rows(view, query.bound.tables[i]->id)), 1.0),
-                     then = query.facts[i].rows;
+        auto const& partitions = query.tables[i].partitions;
+        std::uint64_t const rows =
+            partitions ? partitions->estimated_rows(view) : counted_rows(view, query.bound.tables[i]->id);
+        double const now = std::max(static_cast<double>(rows), 1.0), then = query.facts[i].rows;
         if (now > then * stale_factor + 100 || then > now * stale_factor + 100) return true;
     }
     return false;
@@ -165,6 +168,18 @@ double distance_of(schema::object_id table, exec::sql_view const& view) {
     return call_ns * static_cast<double>(std::ranges::count_if(spans, is_remote)) / static_cast<double>(spans.size());
 }
 
+void add_partition_counts(exec::partition_tree const& tree, exec::sql_view const& view, plan::table_facts& facts) {
+    facts.rows = std::max(static_cast<double>(tree.estimated_rows(view)), 1.0);
+    for (std::size_t i = 0; i < facts.indexes.size(); ++i) {
+        if (tree.layout()->table->indexes[i].predicate.empty()) continue;
+        for (exec::partition_node const* const leaf : tree.leaves()) {
+            if (leaf->indexes[i] < 0) continue;
+            facts.indexes[i].entries += static_cast<double>(
+                counted_rows(view, leaf->layout->indexes[static_cast<std::size_t>(leaf->indexes[i])].id));
+        }
+    }
+}
+
 /// Gives a bound statement its plan and its operators. `parameters` is empty if their values are not known.
 void add_plan(session_core& session, compiled_query& query, parameter_values parameters) {
     exec::sql_view const view = session.transaction() ? session.transaction()->view() : session.shared.shard->view();
@@ -172,12 +187,19 @@ void add_plan(session_core& session, compiled_query& query, parameter_values par
     std::deque<table_estimator> estimators;
     for (auto const& table : query.bound.tables) {
         exec::table_binding binding;
-        binding.layout = session.layouts.of(table);
+        if (table->is_partitioned()) binding.partitions = session.partitions_of(table->id);
+        binding.layout = binding.partitions ? binding.partitions->layout() : session.layouts.of(table);
         query.facts.push_back(planner_facts(*binding.layout, view));
+        if (binding.partitions) {
+            add_partition_counts(*binding.partitions, view, query.facts.back());
+            binding.partition_keys = partition_key_expressions(*binding.partitions);
+        }
+        schema::table_layout const& sampled =
+            binding.partitions ? binding.partitions->sampled_layout() : *binding.layout;
         if (auto computed = add_index_expressions(*binding.layout, query.facts.back()))
             query.index_expressions.push_back(std::move(computed));
         if (table->id < schema::first_user_id) binding.produce = producer_of(session, *table);
-        else query.facts.back().values = &estimators.emplace_back(planning, *binding.layout);
+        else query.facts.back().values = &estimators.emplace_back(planning, sampled);
         if (!binding.produce) query.facts.back().distance = distance_of(table->id, view);
         else binding.key_columns = add_system_keys(*table, query.facts.back());
         query.tables.push_back(std::move(binding));
@@ -290,7 +312,11 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     arena memory;
     std::vector<nullable_datum> constants;
     if (prepared.literals_apart && made->bound.cacheable) {
-        keep_index_constants(made->bound);
+        std::vector<exec::partition_tree const*> trees;
+        for (auto const& table : made->bound.tables) {
+            if (table->is_partitioned()) trees.push_back(session.partitions_of(table->id).get());
+        }
+        keep_index_constants(made->bound, trees);
         made->literals = take_literals(made->bound, session.running.text);
         for (auto& request : made->bound.document_requests) request.read_arguments(made->bound.query.view());
         if (!made->literals.fill(session.running.text, memory, session.settings.active().formats, constants))

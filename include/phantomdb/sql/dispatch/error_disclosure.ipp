@@ -10,6 +10,7 @@
 
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/row_security.hpp>
+#include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -40,6 +41,11 @@ bool is_assigned_by(std::span<relation_use const> uses, schema::object_id table,
 std::shared_ptr<schema::table_descriptor const> updated_ancestor(schema::catalog const& catalog,
                                                                  std::span<relation_use const> uses,
                                                                  schema::object_id table) {
+    for (auto const& ancestor : schema::partition_ancestors(catalog, *catalog.table(table))) {
+        if (std::ranges::any_of(
+                uses, [&](relation_use const& use) { return use.relation == ancestor->id && assigns_columns(use); }))
+            return ancestor;
+    }
     // The binder adds a use without privileges for each descendant, behind that of the table which the statement names.
     schema::object_id named = 0;
     for (relation_use const& use : uses) {
@@ -55,6 +61,9 @@ std::shared_ptr<schema::table_descriptor const> updated_ancestor(schema::catalog
 std::optional<shown_columns> catalog_names::columns_shown_in(error_subject subject, std::uint32_t id) const {
     schema::catalog const& catalog = session_.catalog();
     auto const table = catalog.table(id);
+    if (auto const view = catalog.view(id);
+        view && (rights_on(catalog, session_.role, guarded_object_of(catalog, *view)) & schema::rights::select) == 0)
+        return shown_columns();
     if (!table) return std::nullopt;  // The running statement creates it.
 
     schema::object_id role = session_.role;

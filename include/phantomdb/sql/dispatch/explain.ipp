@@ -3,6 +3,7 @@
 #include <phantomdb/sql/debug/profile_lines.hpp>
 #include <phantomdb/sql/debug/profiler.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/dispatch/explained_partitions.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -192,7 +193,7 @@ void add_fragment_lines(plan::explained_node& root, session_core const& session,
 
 plan::explained_node explained_plan(session_core const& session, compiled_query const& query) {
     auto named = [&](plan::node table, plan::node index) {
-        auto const& indexes = query.bound.tables[static_cast<std::size_t>(table)]->indexes;
+        auto const& indexes = query.tables[static_cast<std::size_t>(table)].layout->table->indexes;
         return index >= 0 && static_cast<std::size_t>(index) < indexes.size()
                    ? indexes[static_cast<std::size_t>(index)].name
                    : std::string();
@@ -291,6 +292,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     require_rights(session, *query);
     double planning = milliseconds(clock::now() - begin);
     plan::explained_node root = explained_plan(session, *query);
+    add_partition_lines(root, session, *query, parameters);
     std::vector<plan::node_actuals> actuals;
     exec::relation_usage touched;
     plan::shown_numbers const numbers{costs, timing};

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
+#include <phantomdb/sql/large_objects/functions.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -154,7 +155,8 @@ bool reads_group(compiled_query const& query) {
         using enum function_id;
         constexpr function_id readers[] = {changes,       changes_since, changes_limited, change_position,
                                            await_changes, send_changes,  read_time,       function_id::export_snapshot};
-        return part.kind == query::expression_kind::call && std::ranges::count(readers, part.function) > 0;
+        return part.kind == query::expression_kind::call &&
+               (std::ranges::count(readers, part.function) > 0 || uses_large_objects(part.function));
     };
     auto const& tables = query.bound.tables;
     return std::any_of(tables.begin(), tables.end(),
@@ -163,11 +165,12 @@ bool reads_group(compiled_query const& query) {
 }
 
 /// Such a query names no table, and yet writes by names that it looks up as it runs.
-bool uses_sequences(compiled_query const& query) {
+bool writes_by_functions(compiled_query const& query) {
     return std::ranges::any_of(query.bound.query.view().expressions, [](query::expression const& part) {
         using enum function_id;
         constexpr function_id users[] = {nextval, nextval_oid, setval, setval_called, setval_oid, setval_oid_called};
-        return part.kind == query::expression_kind::call && std::ranges::count(users, part.function) > 0;
+        return part.kind == query::expression_kind::call &&
+               (std::ranges::count(users, part.function) > 0 || writes_large_objects(part.function));
     });
 }
 
@@ -199,7 +202,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (!query || (keeps_snapshot && session.statement_ran)) return query;
     std::uint64_t const epoch = session.transaction()->epoch();  // one that begins later is newer than the snapshot
-    bool const writes_remotely = session.serves && (!query->bound.read_only || uses_sequences(*query)) &&
+    bool const writes_remotely = session.serves && (!query->bound.read_only || writes_by_functions(*query)) &&
                                  session.transaction()->choose_leader() != nullptr;
     if (!keeps_snapshot && !writes_remotely && !reads_group(*query)) return query;
     if (!keeps_snapshot && epoch != 0 && epoch == session.transaction()->epoch() &&
@@ -336,6 +339,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         auto mark = session.transaction()->savepoint();
         std::uint64_t const trigger_clock = session.routines.trigger_clock;
         std::size_t const notified = session.notifications.mark();
+        open_large_objects const descriptors = session.large_objects;
         std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns);
@@ -364,6 +368,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
                 throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
             session.routines.undo_triggers(trigger_clock);
             session.notifications.rollback_to(notified);
+            session.large_objects = descriptors;
             session.transaction()->rollback_to(mark);
             session.transaction()->release(mark);
             session.start_statement();

@@ -2,11 +2,13 @@
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
+#include <phantomdb/sql/define/partition_rules.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/schema_changes.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
+#include <phantomdb/table/partitions/partition_tree.hpp>
 
 #include <utility>
 
@@ -64,6 +66,7 @@ void session_context::finish_edit() {
         auto const table = kind == schema::record_kind::table ? context_->edit->now().table(id) : nullptr;
         if (!table) continue;
         if (auto coded = with_codes(*this, *table)) context_->edit->put(*std::move(coded));
+        ddl::check_partition_rules(*table);
         ddl::check_reservable(*context_->edit->now().table(id));
         ddl::check_place_options(*context_->edit->now().table(id));
     }
@@ -119,6 +122,10 @@ exec::writer_surroundings session_context::writing(exec::sql_transaction& in) {
     return around;
 }
 
+std::shared_ptr<exec::partition_tree const> session_context::partitions_of(schema::object_id table) const {
+    return exec::partition_tree::of(context_->edited_catalog(), core_.layouts, table);
+}
+
 bool session_context::catch_up_with_definitions(
     std::vector<std::shared_ptr<schema::table_descriptor const>> const& used) {
     if (!context_->has_outdated_catalog()) return false;
@@ -127,7 +134,7 @@ bool session_context::catch_up_with_definitions(
         return true;
     }
     for (auto const& table : used) {
-        if (table->id >= schema::first_user_id) context_->require_unchanged(*table);
+        if (table->id >= schema::first_user_id && !table->is_view) context_->require_unchanged(*table);
     }
     return false;
 }

@@ -234,6 +234,7 @@ void session_core::rollback() {
 
 void session_core::end_transaction() {
     if (!is_attached()) transaction().reset();  // A typed transaction keeps its object.
+    if (!large_objects.empty()) large_objects.clear();
     watch.show_transaction(0, 0);
     context_->finish();
     transaction_mark.clear();
@@ -328,6 +329,7 @@ void session_core::rollback_to(savepoint const& where) {
 void session_core::undo_to(savepoint const& where) {
     context_->undo_to(where);
     routines.undo_triggers(where.trigger_clock);
+    std::erase_if(large_objects, [&](auto const& entry) { return entry.second.opened_at > where.trigger_clock; });
     settings.rollback_to(where.settings_mark);
     notifications.rollback_to(where.notifications_mark);
     audit.rollback_to(where.audit_mark);

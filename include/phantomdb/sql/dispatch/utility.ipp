@@ -1,6 +1,7 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/schema/inheritance.hpp>
+#include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
@@ -363,6 +364,26 @@ std::string run_lock(session_core& session, ast node, std::string_view text) {
     return "LOCK TABLE";
 }
 
+/// Sets the timing of a constraint and of its copies in partitions, which can have other names.
+template <class Constraint>
+void set_constraint_timing(session_core& session, schema::table_descriptor const& table, Constraint const& constraint,
+                           bool deferred) {
+    session.context().checks->set(table.id, constraint.name, deferred);
+    if (!table.is_partitioned()) return;
+    for (schema::object_id const id : table.children) {
+        auto const partition = session.catalog().table(id);
+        auto const set_copy = [&](std::vector<Constraint> const& all, auto link, auto const& parent) {
+            auto const copy = std::ranges::find(all, parent, link);
+            if (copy != all.end()) set_constraint_timing(session, *partition, *copy, deferred);
+        };
+        if constexpr (std::is_same_v<Constraint, schema::index_descriptor>)
+            set_copy(partition->indexes, &Constraint::parent_index, constraint.id);
+        else if constexpr (std::is_same_v<Constraint, schema::trigger_descriptor>)
+            set_copy(partition->triggers, &Constraint::parent_trigger, constraint.id);
+        else set_copy(partition->foreign_keys, &Constraint::parent_key, constraint.name);
+    }
+}
+
 std::string run_constraints_set(session_core& session, ast node) {
     bool deferred = node.flag("deferred");
     if (!session.in_block()) {
@@ -379,12 +400,12 @@ std::string run_constraints_set(session_core& session, ast node) {
         for (auto const& [id, table] : session.catalog().tables()) {
             auto home = session.catalog().schema(table->schema);
             if (!home || home->database != session.database || (!place.empty() && home->name != place)) continue;
-            auto const set = [&, owner = id](auto const& key) {
+            auto const set = [&, owner = table.get()](auto const& key) {
                 if (key.name != name) return;
                 found = true;
                 if (!key.deferrable && deferred)
                     throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
-                session.context().checks->set(owner, name, deferred);
+                set_constraint_timing(session, *owner, key, deferred);
             };
             for (auto const& key : table->foreign_keys) set(key);
             for (auto const& trigger : table->triggers) {

@@ -73,7 +73,7 @@ document_request request_for_collection(name_space const& names, std::string con
                 "A collection is a table with the primary key _id (text, bigint or uuid) and a column doc of type "
                 "jsonb.");
     }
-    if (!table->children.empty()) {
+    if (!table->children.empty() || table->is_partitioned()) {
         throw error(errc::feature_not_supported, "a table with children cannot be used as a collection")
             .with_detail("A child of \"" + written + "\" may repeat its _id.")
             .with_hint("Detach the children with ALTER TABLE ... NO INHERIT, or use SELECT, UPDATE and DELETE.");

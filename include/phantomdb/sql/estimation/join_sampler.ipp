@@ -203,7 +203,8 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
         for (std::size_t i = 0; i < scans.size(); ++i) {
             if (deadline.has_passed()) return {};
             query::relation const& table = q.relations[graph.leaves[i].relation];
-            if (!is_samplable(q, graph.leaves[i]) || tables_[table.table].produce) continue;
+            if (!is_samplable(q, graph.leaves[i]) || tables_[table.table].produce || tables_[table.table].partitions)
+                continue;
             schema::table_layout const& layout = *tables_[table.table].layout;
             exec::compiled scan = compiler.compile(scans[i]);
             std::vector<std::size_t> ordinals;

@@ -2,6 +2,7 @@
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/row_security.hpp>
+#include <phantomdb/sql/estimation/partition_samples.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
 
@@ -45,7 +46,7 @@ std::optional<exec::sql_view> newest_rows(session_core const& session) {
 /// TRUNCATE and its kin erase spans of keys, which only the count of rows shows.
 bool has_recent_rows(session_core const& session, table_sample const& sample, exec::sql_view const& view) {
     if (was_analyzed_since(sample) || (sample.is_provisional && newest_rows(session))) return false;
-    std::uint64_t const rows = counted_rows(view, sample.table->id);
+    std::uint64_t const rows = counted_rows(session, view, *sample.table);
     std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
     return !are_many_changes(session, std::max(growth, sample.counts->writes - sample.changes), sample.rows);
 }
@@ -108,7 +109,8 @@ table_sample take_sample(session_core const& session, schema::table_layout const
     sample.is_of_analyze = is_of_analyze;
     auto const newest = newest_rows(session);  // after the counts, so that it has all that they count
     sample.is_provisional = !newest;
-    row_sample rows = sample_rows(newest ? *newest : view, table.id, size.runs * target, size.run_rows, deadline);
+    row_sample rows =
+        sample_rows(session, newest ? *newest : view, layout, size.runs * target, size.run_rows, deadline);
     sample.rows = rows.table_rows;
     sample.looked_at = rows.rows.size();
     for (std::size_t c = 0; c < table.columns.size(); ++c) {

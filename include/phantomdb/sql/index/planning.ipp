@@ -145,9 +145,21 @@ std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::tab
     return expressions;
 }
 
-void keep_index_constants(bound_statement& statement) {
+std::shared_ptr<plan::index_expressions const> partition_key_expressions(exec::partition_tree const& tree) {
+    if (tree.key_expressions().empty()) return nullptr;
+    auto expressions = std::make_shared<stored_index_expressions>(tree.layout()->table);
+    for (schema::index_key const& key : tree.key_expressions()) expressions->add(key);
+    return expressions;
+}
+
+void keep_index_constants(bound_statement& statement, std::span<exec::partition_tree const* const> partitioned) {
     index_constants constants;
-    for (auto const& table : statement.tables) {
+    auto tables = statement.tables;
+    for (exec::partition_tree const* const tree : partitioned) {
+        tables.push_back(tree->layout()->table);
+        for (schema::index_key const& key : tree->key_expressions()) constants.add(*tables.back(), key.code);
+    }
+    for (auto const& table : tables) {
         for (auto const& index : table->indexes) {
             if (index.is_definition_only()) continue;
             constants.add(*table, index.predicate_code);

@@ -109,6 +109,8 @@ void change_applier::find_table() {
             throw error(errc::undefined_table, "logical replication target relation " + name + " does not exist")
                 .with_hint("Create the table here as it is on the publisher.");
         }
+        if (table_->is_partitioned())
+            throw error(errc::feature_not_supported, "subscriptions cannot write partitioned table " + name);
         if (!has_replica_key(*table_)) {
             throw error(errc::object_not_in_prerequisite_state,
                         "table " + name + " has no primary key, or a deferrable one")

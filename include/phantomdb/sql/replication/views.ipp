@@ -44,7 +44,7 @@ void fill_publications(system_rows& rows) {
     for (auto const& one : replication_here(rows).publications) {
         auto const sends = [&](char kind) { return one.kinds.find(kind) != std::string::npos; };
         rows.add(one.id, one.name, living_owner(rows, one.owner), one.all_tables, sends('I'), sends('U'), sends('D'),
-                 sends('T'), false);
+                 sends('T'), one.via_root);
     }
 }
 

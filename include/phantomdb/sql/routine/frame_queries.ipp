@@ -140,6 +140,8 @@ std::optional<std::uint64_t> run_plain_insert(session_core& session, prepared_st
     if (session.read_only || session.shared.replica) return std::nullopt;
     auto const query = compile(session, prepared);
     require_rights(session, *query);
+    if (query->bound.tag != "INSERT" || query->tables.front().partitions)
+        return std::nullopt;  // The lock of a partition can restart the statement.
     session.lock_for_writing(query->changed_tables.front());
     if (session.catch_up_with_definitions(query->bound.tables)) return std::nullopt;
     session.statement_ran = true;

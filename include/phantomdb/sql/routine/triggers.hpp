@@ -67,6 +67,8 @@ private:
     /// `inherited`: the statement names an ancestor, so only row triggers fire.
     void begin_change(schema::table_layout const& layout, schema::trigger_event event,
                       std::vector<std::int16_t> const& assigned, bool inherited);
+    /// Selects the row triggers of a partition when its first row arrives through a partitioned table.
+    void begin_partition(schema::table_layout const& layout, schema::trigger_event event);
 
     session_core& session_;
     std::span<schema::object_id const> changed_tables_;

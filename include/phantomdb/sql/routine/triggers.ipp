@@ -1,6 +1,8 @@
 /// @file Defines what sql/routine/triggers.hpp declares.
 #pragma once
 
+#include <phantomdb/schema/partitions.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/column_references.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
@@ -123,7 +125,7 @@ struct trigger_firing {
                         : event == trigger_event::erase  ? "DELETE"
                                                          : "TRUNCATE");
         if (name == "tg_name") return text(trigger.name);
-        if (name == "tg_when") return text(trigger.before ? "BEFORE" : "AFTER");
+        if (name == "tg_when") return text(schema::timing_of(table, trigger));
         if (name == "tg_level") return text(trigger.each_row ? "ROW" : "STATEMENT");
         if (name == "tg_relid") return datum{std::int64_t{table.id}};
         if (name == "tg_table_schema") return text(table.schema_name);
@@ -215,6 +217,8 @@ struct running_statement::queue {
         bool keeps_old = false, keeps_new = false;                  ///< for transition tables
         bool has_begun = false;                                     ///< BEFORE STATEMENT has fired
         transition_tables transitions{};
+        std::vector<std::int16_t> assigned{};  ///< Only the update of a partitioned table keeps its columns.
+        bool is_outdated = false;              ///< An ancestor has begun to update other columns.
     };
     struct waiting {
         change* cause;
@@ -279,7 +283,8 @@ void running_statement::begin_query(compiled_query const& query) {
     query::query_view const q = query.bound.query.view();
     std::map<schema::object_id, std::vector<std::int16_t>> assigned;
     for (query::relation const* const change : changes_in_trigger_order(q, query.bound.tag == "MERGE")) {
-        query::relation const& part = *change;
+        query::relation part = *change;
+        part.kind = query::kind_of_change(part);
         schema::table_layout const& layout = *query.tables[static_cast<std::size_t>(part.table)].layout;
         if (layout.table->triggers.empty()) continue;
         if (part.kind != kind::update)
@@ -315,7 +320,18 @@ void running_statement::begin_change(schema::table_layout const& layout, trigger
     if (!queue_) queue_ = std::make_unique<queue>();
     queue::change* known = queue_->find(layout, event);
     if (known == nullptr)
-        known = &queue_->changes.emplace_back(queue::change{session_.layouts.of(layout.table), event});
+        known = &queue_->changes.emplace_back(queue::change{layout.table->is_partitioned()
+                                                                ? std::make_shared<schema::table_layout const>(layout)
+                                                                : session_.layouts.of(layout.table),
+                                                            event});
+    if (layout.table->is_partitioned() && std::exchange(known->assigned, assigned) != assigned) {
+        for (queue::change& other : queue_->changes) {
+            if (other.event != event) continue;
+            for (auto const& ancestor : schema::partition_ancestors(session_.catalog(), *other.layout->table))
+                other.is_outdated |= ancestor->id == layout.table->id;
+        }
+    }
+    known->is_outdated = false;
     bool const is_first = !inherited && !std::exchange(known->has_begun, true);
     schema::table_descriptor const& table = *known->layout->table;
     bool const as_replica = session_.settings.raw("session_replication_role") == "replica";
@@ -324,6 +340,7 @@ void running_statement::begin_change(schema::table_layout const& layout, trigger
     auto const earlier = std::exchange(known->triggers, {});
     for (schema::trigger_descriptor const& trigger : table.triggers) {
         if (!trigger.is_for(event) || !trigger.fires(as_replica)) continue;
+        if (trigger.each_row && table.is_partitioned()) continue;  // The partitions have copies.
         bool const stays = !trigger.each_row && std::ranges::count(earlier, &trigger) > 0;
         if (inherited && !trigger.each_row && !stays) continue;
         if (event == trigger_event::update && !stays && !trigger.columns.empty() &&
@@ -335,6 +352,18 @@ void running_statement::begin_change(schema::table_layout const& layout, trigger
         trigger_firing const firing{session_, table, trigger, event, nullptr, nullptr, before_levels_};
         if (is_first && trigger.before && !trigger.each_row && firing.is_wanted()) firing.run();
     }
+}
+
+void running_statement::begin_partition(schema::table_layout const& layout, trigger_event event) {
+    queue::change const* const known = queue_ ? queue_->find(layout, event) : nullptr;
+    if (known != nullptr && !known->is_outdated) return;
+    std::vector<std::int16_t> assigned;
+    for (auto const& ancestor : schema::partition_ancestors(session_.catalog(), *layout.table)) {
+        if (auto const* const named = queue_ ? queue_->find(*session_.layouts.of(ancestor), event) : nullptr)
+            std::ranges::copy(schema::ordinals_in(*layout.table, *ancestor, named->assigned),
+                              std::back_inserter(assigned));
+    }
+    begin_change(layout, event, assigned, true);
 }
 
 void running_statement::end_rows(schema::table_layout const& layout, trigger_event event, std::size_t turn) {
@@ -353,10 +382,11 @@ bool running_statement::before_row(schema::table_layout const& layout, std::stri
     schema::row_reference const new_row =
         after ? schema::row_reference{after->values.data(), after->nulls.data()} : schema::row_reference{};
     std::uint64_t const nested = session_.routines.nested_statements;
+    if (layout.in_partition_tree) begin_partition(layout, event);
     std::optional<std::string> stored;
     for (auto const* const trigger : queue_->find(layout, event)->triggers) {
         if (!trigger->before || !trigger->each_row) continue;
-        if (before && !stored) {
+        if (before && !stored && !layout.table->is_view) {
             if (!session_.context().exclusive.contains(layout.table->id))
                 session_.transaction()->lock_row(key, mvcc::lock_mode::no_key_update);
             stored = session_.transaction()->latest(key);
@@ -372,7 +402,9 @@ bool running_statement::before_row(schema::table_layout const& layout, std::stri
 
 void running_statement::after_row(schema::table_layout const& layout, schema::row_reference const* before,
                                   schema::row_reference const* after, std::size_t turn) {
-    queue::change& known = *queue_->find(layout, event_of_rows(before != nullptr, after != nullptr));
+    trigger_event const event = event_of_rows(before != nullptr, after != nullptr);
+    if (layout.in_partition_tree) begin_partition(layout, event);
+    queue::change& known = *queue_->find(layout, event);
     if (before && known.keeps_old) known.transitions.before.add(*layout.table, *before);
     if (after && known.keeps_new) known.transitions.after.add(*layout.table, *after);
     for (auto const* const trigger : known.triggers) {
@@ -411,6 +443,7 @@ void running_statement::refuse_use(std::string const& command, function_ref<bool
             throw error(errc::object_in_use, "cannot " + command + (table ? " \"" + table->name + "\"" : "") +
                                                  " because it is being used by active queries in this session");
         if (!table) continue;
+        if (table->is_partitioned()) tables.insert(tables.end(), table->children.begin(), table->children.end());
         for (schema::object_id const child : table->referenced_by) {  // actions of foreign keys may reach them
             if (std::ranges::count(tables, child) == 0) tables.push_back(child);
         }

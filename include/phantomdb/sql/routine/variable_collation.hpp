@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/database/result_column.hpp>
-#include <phantomdb/sql/collation/declared.hpp>
+#include <phantomdb/sql/bind/declared_collations.hpp>
 #include <phantomdb/sql/routine/program.hpp>
 
 #include <cstddef>

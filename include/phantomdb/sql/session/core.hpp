@@ -10,6 +10,7 @@
 #include <phantomdb/instance/system/advisory_locks.hpp>
 #include <phantomdb/sql/session/client_objects.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/open_large_objects.hpp>
 #include <phantomdb/sql/session/routine_state.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
@@ -161,6 +162,7 @@ public:
         session_core& session;
     } advisory_loss{*this};
     advisory_locks advisory;
+    open_large_objects large_objects;
 
     nullable_datum ask(function_id which, exec::call_context& context,
                        std::span<nullable_datum const> arguments) override;

@@ -335,6 +335,8 @@ std::vector<value> key_under_cursor(session_core& session, std::string_view name
         return error(errc::invalid_cursor_state, "cursor \"" + std::string(name) + "\" " + why);
     };
     if (cursor->committed) throw refusal("is held from a previous transaction");
+    if (table.is_partitioned())
+        throw error(errc::feature_not_supported, "WHERE CURRENT OF is not supported on a partitioned table");
     auto const* const primary = table.primary_key();
     if (primary == nullptr)
         throw error(errc::feature_not_supported, "WHERE CURRENT OF is not supported for a table without a primary key");

@@ -65,6 +65,8 @@ public:
     void finish_edit();
     void lock_for_definition(schema::object_id table) { context_->lock_for_definition(table); }
     void lock_for_writing(schema::object_id table) { context_->lock_for_writing(table); }
+    /// Returns the tree below a partitioned table, with the changes of the running DDL statement.
+    std::shared_ptr<exec::partition_tree const> partitions_of(schema::object_id table) const;
     /// The rows of a table this transaction alone can write need no locks.
     void made_here(schema::object_id table) { context_->exclusive.insert(table); }
     /// Sets the next value of a sequence; undone with the transaction.

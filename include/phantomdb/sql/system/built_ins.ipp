@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
@@ -56,6 +57,22 @@ void fill_built_in_casts(system_rows& rows) {
         char const* const letter = how == cast_context::implicit ? "i" : how == cast_context::assignment ? "a" : "e";
         rows.add(++id, facts(from).oid, facts(to).oid, 0, letter, "f");
     }
+    for (auto const& cast : rows.catalog.database(rows.session.database)->casts)
+        rows.add(cast.id, oid_of(cast.source), oid_of(cast.target), cast.routine, std::string(1, cast.context),
+                 cast.routine != 0 ? "f" : "i");
+}
+
+void fill_large_objects(system_rows& rows) {
+    large_object_store(rows.session).each_object([&](guarded_object const& object) {
+        rows.add(object.id, object.owner, rows.privileges_of(object));
+    });
+}
+
+void fill_large_object_pages(system_rows& rows) {
+    if (!rows.session.is_superuser()) refuse_access("table", "pg_largeobject");
+    large_object_store(rows.session).each_page([&](schema::object_id id, std::int64_t page, std::string_view bytes) {
+        rows.add(id, page, bytes);
+    });
 }
 
 /// pg_depend has the same, but binds every view.

@@ -18,6 +18,7 @@
 #include <phantomdb/sql/system/indexes.hpp>
 #include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/packed_types.hpp>
+#include <phantomdb/sql/system/partitions.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/policies.hpp>
 #include <phantomdb/sql/system/routine_rows.hpp>
@@ -77,19 +78,22 @@ void fill_namespace(system_rows& rows) {
 void fill_class(system_rows& rows) {
     auto add = [&](schema::object_id id, std::string const& name, guarded_object const& object,
                    schema::object_id method, double tuples, bool has_index, std::string_view kind, std::size_t columns,
-                   std::size_t checks, bool triggers, std::optional<std::string> const& options = {}) {
+                   std::size_t checks, bool triggers, std::optional<std::string> const& options = {},
+                   bool is_partition = false, bool has_children = false) {
         if (is_shown_as_view(id)) kind = "v";
-        schema::object_id const row_type = kind == "c"                                 ? id - 2
-                                           : kind == "r" || kind == "v" || kind == "m" ? schema::row_type_id(id)
-                                                                                       : 0;
+        schema::object_id const row_type = kind == "c" ? id - 2
+                                           : kind == "r" || kind == "p" || kind == "v" || kind == "m"
+                                               ? schema::row_type_id(id)
+                                               : 0;
         auto const table = rows.catalog.table(id);
-        rows.add(id, name, object.schema, row_type, 0, object.owner, method, id, 0, 0, tuples, 0, 0, has_index, false,
+        rows.add(id, name, object.schema, row_type, 0, object.owner, kind == "p" ? 0 : method,
+                 kind == "p" || kind == "I" ? 0 : id, 0, 0, tuples, 0, 0, has_index, false,
                  persistence_in(rows.catalog, object.schema), kind, columns, checks, kind == "v" || kind == "m",
-                 triggers, table && !table->children.empty(), table && table->row_security.is_enabled,
+                 triggers, has_children, table && table->row_security.is_enabled,
                  table && table->row_security.is_forced, kind != "m" || table->populated,
-                 kind == "r" || kind == "m" ? "d" : "n", false, 0, 0, 0,
-                 kind == "i" || kind == "c" ? std::nullopt : rows.privileges_of(object),
-                 options ? options : options_of_relation(rows.catalog, id), nullptr);
+                 kind == "r" || kind == "p" || kind == "m" ? "d" : "n", is_partition, 0, 0, 0,
+                 kind == "i" || kind == "I" || kind == "c" ? std::nullopt : rows.privileges_of(object),
+                 options ? options : options_of_relation(rows.catalog, id), partition_bound_text(rows, table.get()));
     };
     rows.each_table([&](schema::table_descriptor const& table) {
         double tuples = -1;
@@ -102,17 +106,22 @@ void fill_class(system_rows& rows) {
         bool triggers = !table.triggers.empty() || !table.foreign_keys.empty() || !table.referenced_by.empty();
         guarded_object const object = guarded_object_of(rows.catalog, table);
         add(table.id, table.name, object, method_of_table(table.method).id, tuples, !table.indexes.empty(),
-            table.filled_by != 0 ? "m" : "r", table.columns.size(),
+            table.filled_by != 0     ? "m"
+            : table.is_partitioned() ? "p"
+                                     : "r",
+            table.columns.size(),
             static_cast<std::size_t>(std::ranges::count_if(table.checks, [](auto const& one) { return !one.origin; })),
-            triggers);
+            triggers, {}, table.is_partition(), !table.children.empty());
         for (auto const& index : table.indexes) {
-            add(index.id, index.name, object, method_of_index(table, index).id, tuples, false, "i",
-                index.keys.size() + index.included.size(), 0, false, index_options(schema::storage_parameters(index)));
+            add(index.id, index.name, object, method_of_index(table, index).id, tuples, false,
+                table.is_partitioned() ? "I" : "i", index.keys.size() + index.included.size(), 0, false,
+                index_options(schema::storage_parameters(index)), index.parent_index != 0,
+                has_attached_indexes(rows.catalog, table, index.id));
         }
     });
     rows.each_view([&](schema::view_descriptor const& view) {
         add(view.id, view.name, guarded_object_of(rows.catalog, view), 0, -1, false, "v", view.columns.size(), 0,
-            false);
+            !view.triggers.empty());
     });
     rows.each_sequence([&](schema::sequence_descriptor const& sequence) {
         add(sequence.id, sequence.name, guarded_object_of(rows.catalog, sequence), 0, 1, false, "S", 3, 0, false);
@@ -274,12 +283,14 @@ void fill_constraint(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
             if (!index.constraint) continue;
+            schema::object_id const parent = parent_constraint(rows.catalog, table, index);
             rows.add(derived_id(table.id, index.name), index.name, table.schema,
                      index.is_primary_constraint() ? "p"
                      : index.is_exclusion()        ? "x"
                                                    : "u",
-                     index.deferrable, index.initially_deferred, true, table.id, 0, index.id, 0, 0, " ", " ", " ", true,
-                     0, true, attribute_numbers(array_of(type_id::int2), columns_of(index)), nullptr, nullptr);
+                     index.deferrable, index.initially_deferred, true, table.id, 0, index.id, parent, 0, " ", " ", " ",
+                     parent == 0, parent == 0 ? 0 : 1, parent == 0,
+                     attribute_numbers(array_of(type_id::int2), columns_of(index)), nullptr, nullptr);
         }
         for (auto const& check : table.checks) {
             if (check.origin) continue;
@@ -292,9 +303,11 @@ void fill_constraint(system_rows& rows) {
             auto const target = rows.catalog.table(key.referenced_table);
             auto const* const behind = target ? schema::target_index(*target, key) : nullptr;
             rows.add(derived_id(table.id, key.name), key.name, table.schema, "f", key.deferrable,
-                     key.initially_deferred, key.validated, table.id, 0, behind ? behind->id : 0, 0,
-                     key.referenced_table, action_letter(key.on_update), action_letter(key.on_delete),
-                     key.match_full ? "f" : "s", true, 0, true, attribute_numbers(array_of(type_id::int2), key.columns),
+                     key.initially_deferred, key.validated, table.id, 0, behind ? behind->id : 0,
+                     parent_constraint(table, key), key.referenced_table, action_letter(key.on_update),
+                     action_letter(key.on_delete), key.match_full ? "f" : "s", key.parent_key.empty(),
+                     key.parent_key.empty() ? 0 : 1, key.parent_key.empty() && !table.is_partitioned(),
+                     attribute_numbers(array_of(type_id::int2), key.columns),
                      attribute_numbers(array_of(type_id::int2), key.referenced_columns), nullptr);
         }
     });
@@ -311,6 +324,9 @@ void fill_constraint(system_rows& rows) {
 void fill_inherits(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (std::size_t i = 0; i < table.parents.size(); ++i) rows.add(table.id, table.parents[i], i + 1, false);
+        for (auto const& index : table.indexes) {
+            if (index.parent_index != 0) rows.add(index.id, index.parent_index, 1, false);
+        }
     });
 }
 

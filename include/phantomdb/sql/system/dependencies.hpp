@@ -160,7 +160,12 @@ private:
     void add_table(schema::table_descriptor const& table) {
         add_row_type(table.id);
         add_columns(table.id, table.columns);
-        for (schema::object_id const parent : table.parents) add(relation_at(table.id), relation_at(parent), normal);
+        for (schema::object_id const parent : table.parents)
+            add(relation_at(table.id), relation_at(parent), table.is_partition() ? automatic : normal);
+        for (auto const& key : table.partition_key.keys) {
+            add_uses(relation_at(table.id), uses_of_expression(names_, key.expression));
+            add_collation_use(relation_at(table.id), key.collation);
+        }
         if (auto const view = rows_.catalog.view(table.filled_by)) add_view(*view);
         for (auto const& policy : table.row_security.policies) add_policy(table.id, policy);
         for (auto const& index : table.indexes) {

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/debug/commands.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/standard_body.hpp>
+#include <phantomdb/sql/large_objects/functions.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
@@ -61,6 +62,8 @@ public:
                 return session_.notifications.notify(text_or_empty(0), text_or_empty(1)), made("");
             case function_id::pg_notification_queue_usage: return datum{session_.notifications.queue_usage()};
             case function_id::format_type:
+            case function_id::pg_get_partkeydef:
+            case function_id::pg_get_partition_constraintdef:
             case function_id::pg_get_indexdef:
             case function_id::pg_get_indexdef_column:
             case function_id::pg_get_expr:
@@ -97,6 +100,11 @@ public:
 #undef X
                 return session_.advisory.call(which, arguments_,
                                               {*this, caller_.transaction(), lock_timeout(), &session_.cancel});
+
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
+#undef X
+                return call_large_object_function(session_, which, arguments_, context_.memory);
             case function_id::pg_postmaster_start_time: return number(session_.shared.opened_at);
             case function_id::pg_stat_reset:
             case function_id::pg_stat_reset_table:

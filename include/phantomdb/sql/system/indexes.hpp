@@ -94,27 +94,37 @@ inline void fill_insertion_ordered_tables(system_rows& rows) {
     });
 }
 
+/// The vectors by which `pg_index` and `pg_partitioned_table` describe keys.
+struct shown_keys {
+    std::vector<std::int64_t> columns, collations, classes, options;
+    std::optional<std::string> expressions;
+
+    shown_keys(system_rows const& rows, schema::table_descriptor const& table, schema::index_descriptor const& index) {
+        index_writer const writer(rows.catalog, table, index, rows.visibility());
+        for (auto const& key : index.keys) {
+            columns.push_back(key.column + 1);
+            collations.push_back(is_collatable(schema::type_of_key(table, key).id) ? key.collation.id : 0);
+            classes.push_back(derived_id(method_of_index(table, index).id, operator_class_name(table, index, key)));
+            options.push_back((key.descending ? 1 : 0) | (key.nulls_first ? 2 : 0));
+            if (key.column < 0)
+                expressions = (expressions ? *expressions + ", " : "") + writer.expression(key.expression);
+        }
+    }
+};
+
 inline void fill_index(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
             index_writer const writer(rows.catalog, table, index, rows.visibility());
-            std::vector<std::int64_t> columns, collations, classes, options;
-            std::optional<std::string> expressions, predicate;
-            for (auto const& key : index.keys) {
-                columns.push_back(key.column + 1);
-                collations.push_back(is_collatable(schema::type_of_key(table, key).id) ? key.collation.id : 0);
-                classes.push_back(derived_id(method_of_index(table, index).id, operator_class_name(table, index, key)));
-                options.push_back((key.descending ? 1 : 0) | (key.nulls_first ? 2 : 0));
-                if (key.column < 0)
-                    expressions = (expressions ? *expressions + ", " : "") + writer.expression(key.expression);
-            }
+            auto [columns, collations, classes, options, expressions] = shown_keys(rows, table, index);
+            std::optional<std::string> predicate;
             for (std::int16_t column : index.included) columns.push_back(column + 1);
             if (!index.predicate.empty()) predicate = writer.expression(index.predicate);
             rows.add(index.id, table.id, columns.size(), index.keys.size(), index.unique, index.nulls_not_distinct,
-                     index.is_primary_constraint(), index.is_exclusion(), !index.deferrable, false, true, false, true,
-                     true, false, make_array(type_id::int2vector, columns), make_array(type_id::oidvector, collations),
-                     make_array(type_id::oidvector, classes), make_array(type_id::int2vector, options), expressions,
-                     predicate);
+                     index.is_primary_constraint(), index.is_exclusion(), !index.deferrable, false, index.is_valid,
+                     false, true, true, false, make_array(type_id::int2vector, columns),
+                     make_array(type_id::oidvector, collations), make_array(type_id::oidvector, classes),
+                     make_array(type_id::int2vector, options), expressions, predicate);
         }
     });
 }

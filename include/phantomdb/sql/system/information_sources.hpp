@@ -16,6 +16,7 @@ inline void fill_updatable_columns(system_rows& rows) {
     context.names.role = 0;
     context.is_definition = true;
     context.names.warn = nullptr;
+    context.ignores_view_triggers = true;
     auto const binds = [&](std::string const& statement) {
         try {
             parsed_script const script = parse(statement);

@@ -4,6 +4,7 @@
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/function_ids.hpp>
 #include <phantomdb/catalog/row_security.hpp>
+#include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
@@ -17,6 +18,14 @@
 #include <vector>
 
 namespace phantomdb::sql {
+
+/// Visits the tables, and the views that have triggers.
+void each_trigger_holder(system_rows& rows, auto const& visit) {
+    rows.each_table(visit);
+    rows.each_view([&](schema::view_descriptor const& view) {
+        if (!view.triggers.empty()) visit(*schema::as_table(view));
+    });
+}
 
 /// Object ids in pg_language.
 inline constexpr schema::object_id internal_language_id = 12, sql_language_id = 14, plpgsql_language_id = 13563;
@@ -89,13 +98,20 @@ inline void add_routine_dependencies(system_rows& rows) {
         }
         for (schema::routine_parameter const& parameter : entry.second->parameters) add(parameter.declared);
     }
-    rows.each_table([&](schema::table_descriptor const& table) {
+    each_trigger_holder(rows, [&](schema::table_descriptor const& table) {
         for (schema::trigger_descriptor const& trigger : table.triggers) {
             rows.add(pg_trigger_id, trigger.id, 0, schema::pg_class_id, table.id, 0, "a");
             if (trigger.routine >= schema::first_user_id)
                 rows.add(pg_trigger_id, trigger.id, 0, pg_proc_id, trigger.routine, 0, "n");
         }
     });
+    for (auto const& cast : rows.catalog.database(rows.session.database)->casts) {
+        if (cast.routine != 0) rows.add(schema::pg_cast_id, cast.id, 0, pg_proc_id, cast.routine, 0, "n");
+        for (sql_type const type : {cast.source, cast.target}) {
+            if (oid_of(type) >= schema::first_user_id)
+                rows.add(schema::pg_cast_id, cast.id, 0, schema::pg_type_id, oid_of(type), 0, "n");
+        }
+    }
     for (auto const& call : ddl::stored_calls(rows.session)) {
         using kind = ddl::object_kind;
         ddl::dropped_object const& user = call.first;
@@ -109,6 +125,7 @@ inline void add_routine_dependencies(system_rows& rows) {
                     add(schema::pg_policy_id, policy->id);
                 else add(pg_rewrite_id, rule_id_of(*rows.catalog.view(user.id)));
                 break;
+            case kind::table: add(schema::pg_class_id, user.id); break;
             case kind::type: add(schema::pg_type_id, user.id); break;
             case kind::routine: add(pg_proc_id, user.id); break;
             case kind::trigger:
@@ -163,14 +180,18 @@ inline void add_trigger_constraints(system_rows& rows) {
 
 inline void fill_trigger(system_rows& rows) {
     auto const unless_empty = [](std::string const& text) { return text.empty() ? std::nullopt : std::optional(text); };
-    rows.each_table([&](schema::table_descriptor const& table) {
+    each_trigger_holder(rows, [&](schema::table_descriptor const& table) {
         for (schema::trigger_descriptor const& trigger : table.triggers) {
             std::vector<int> columns;
             for (std::int16_t const column : trigger.columns) columns.push_back(column + 1);
             std::string arguments;
             for (std::string const& argument : trigger.arguments) arguments += argument + '\0';
-            rows.add(trigger.id, table.id, 0, trigger.name, trigger.routine,
-                     trigger.events + (trigger.before ? 2 : 0) + (trigger.each_row ? 1 : 0),
+            rows.add(trigger.id, table.id, trigger.parent_trigger, trigger.name, trigger.routine,
+                     trigger.events +
+                         (table.is_view && trigger.each_row ? 64
+                          : trigger.before                  ? 2
+                                                            : 0) +
+                         (trigger.each_row ? 1 : 0),
                      std::string_view(&trigger.enabled, 1), false, 0, 0, trigger.constraint ? trigger.id : 0,
                      trigger.deferrable, trigger.initially_deferred, trigger.arguments.size(),
                      make_array(type_id::int2vector, columns), arguments, unless_empty(trigger.condition),

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/modifier.hpp>
 
@@ -14,6 +15,10 @@ bool table_writer::has_target(schema::table_layout const& layout, schema::foreig
                               schema::row_reference row, mvcc::lock_wait wait) {
     if (detail::refers_to_nothing(key, row)) return true;
     auto parent = layout_of(key.referenced_table);
+    if (parent->table->is_partitioned()) {
+        auto const direct = key_to_leaf(layout, key, row);
+        return direct && has_target(layout, *direct, row, wait);
+    }
     target_key target = key_of_target(*parent, key, layout, row);
     if (!target.possible) return false;
     if (seen_targets_.contains(target.bytes) && !has_nested_statements()) return true;
@@ -52,6 +57,7 @@ void table_writer::check_reference(schema::table_layout const& layout, schema::f
 
 void table_writer::note_parent_change(schema::table_layout const& layout, schema::row_reference before,
                                       schema::row_reference const* after) {
+    if (layout.in_partition_tree) note_ancestor_change(layout, before, after);
     for (schema::object_id referring_id : layout.table->referenced_by) {
         auto child = with_.catalog.table(referring_id);
         if (!child) continue;
@@ -61,7 +67,7 @@ void table_writer::note_parent_change(schema::table_layout const& layout, schema
                 !detail::is_respelled(*layout.table, key.referenced_columns, before, *after))
                 continue;
             seen_targets_.clear();
-            if (with_.as_replica || key.disabled_in_parent) continue;
+            if (with_.as_replica || key.disabled_in_parent || !key.parent_key.empty()) continue;
             pending_check check{pending_check::kind::parent_row, referring_id, key.name, {}, after == nullptr};
             layout.rows.encode(check.bytes, before.values, before.nulls);
             if (after) layout.rows.encode(check.next, after->values, after->nulls);
@@ -85,6 +91,7 @@ void table_writer::run(pending_check const& check) {
     check_cancelled();
     auto child = layout_of(check.table);
     if (!child) return;
+    if (child->table->is_partitioned()) child = partition_tree::of(with_.catalog, with_.layouts, check.table)->layout();
     if (check.what == pending_check::kind::unique_key) return run_unique(check, *child);
     if (check.what == pending_check::kind::exclusion) return run_exclusion(check, *child);
     for (auto const& key : child->table->foreign_keys) {
@@ -111,6 +118,7 @@ std::vector<std::pair<std::string, std::string>> table_writer::referring(schema:
                                                                          schema::table_layout const& parent,
                                                                          schema::row_reference parent_row,
                                                                          std::size_t most) const {
+    if (child.table->is_partitioned()) return referring_in_partitions(child, key, parent, parent_row, most);
     std::vector<std::pair<std::string, std::string>> found;
     std::vector<nullable_datum> wanted(child.rows.size());  // by column of the child
     std::vector<schema::column_descriptor const*> targets(child.rows.size());
@@ -212,14 +220,17 @@ void table_writer::run_parent(pending_check const& check, schema::table_layout c
             // Another row may have taken the key meanwhile.
             schema::foreign_key_descriptor to_itself = key;
             to_itself.columns = key.referenced_columns;
-            if (is_there(key_of_target(*parent, to_itself, *parent, old_row).bytes)) return;
+            auto const direct = parent->table->is_partitioned() ? key_to_leaf(*parent, to_itself, old_row) : to_itself;
+            if (direct &&
+                is_there(key_of_target(*layout_of(direct->referenced_table), *direct, *parent, old_row).bytes))
+                return;
         }
         throw_still_referenced(child, key, *parent, old_row);
     };
     if (action == no_action || action == restrict_) return refuse_references();
 
-    if (with_.lock_table)
-        with_.lock_table(*child.table);  // else an index or a feed that it gets meanwhile would miss these rows
+    if (with_.lock_table)  // else an index or a feed that it gets meanwhile would miss these rows
+        with_.lock_table(*with_.catalog.table(child.table->id));
     std::vector<datum> new_values;
     std::vector<std::uint8_t> new_nulls;
     if (!check.removed) parent->decode(check.next, new_values, new_nulls);
@@ -237,10 +248,13 @@ void table_writer::run_parent(pending_check const& check, schema::table_layout c
             with_.transaction.lock_row(row_key, mvcc::lock_mode::no_key_update);
             throw changed_by_routine(event == schema::trigger_event::erase ? "deleted" : "updated");
         }
-        child.decode(bytes, values, nulls);
+        std::string const converted = child.table->is_partitioned()
+                                          ? partition_writer(*this, child.table->id).in_root_format(row_key, bytes)
+                                          : "";
+        child.decode(converted.empty() ? bytes : converted, values, nulls);
         schema::row_reference before{values.data(), nulls.data()};
         if (action == cascade && check.removed) {
-            if (!events || events->before_row(child, row_key, &before, nullptr)) erase(child, row_key, before);
+            if (!events || before_row(child, row_key, &before, nullptr)) erase(child, row_key, before);
             continue;
         }
         std::vector<datum> next_values = values;
@@ -276,7 +290,7 @@ void table_writer::run_parent(pending_check const& check, schema::table_layout c
             next_nulls[to] = next.null;
         }
         proposed_row const proposed{next_values, next_nulls, memory};
-        if (events && !events->before_row(child, row_key, &before, &proposed)) continue;
+        if (events && !before_row(child, row_key, &before, &proposed)) continue;
         if (with_.apply_rules) with_.apply_rules(child, next_values, next_nulls, memory);
         update(child, row_key, before, {next_values.data(), next_nulls.data()});
     }

@@ -49,6 +49,9 @@ struct row_rules {
             kernel_input held = checks[i]->evaluate(context, one);
             if (is_null_at(held, row) || value_at(held, row).i != 0) continue;
             copy_row(one, row, values, nulls);
+            if (layout.table->is_partitioned())
+                partition_writer(context.shared.writer, layout.table->id)
+                    .throw_check_violation(i, {values.data(), nulls.data()});
             throw_check_violation(*layout.table, i, {values.data(), nulls.data()}, context.call.settings);
         }
     }
@@ -107,12 +110,11 @@ private:
 /// Shows BEFORE ROW triggers the new row in `out`, and puts there what they make of it. Returns false if they want it left out.
 inline bool passes_triggers(dynamic_context& context, schema::table_layout const& layout, std::string_view key,
                             row_copy const* before, row_copy& scratch, chunk_builder& out, std::size_t offset) {
-    trigger_events* const events = context.shared.writer.triggers_of(layout);
-    if (events == nullptr) return true;
+    if (context.shared.writer.triggers_of(layout) == nullptr) return true;
     scratch.take(out, offset, layout.table->columns.size());
     schema::row_reference const old_row = before ? before->reference() : schema::row_reference{};
     proposed_row const proposed{scratch.values, scratch.nulls, context.call.memory};
-    if (!events->before_row(layout, key, before ? &old_row : nullptr, &proposed)) return false;
+    if (!context.shared.writer.before_row(layout, key, before ? &old_row : nullptr, &proposed)) return false;
     for (std::size_t c = 0; c < scratch.values.size(); ++c) out.put(offset + c, scratch.reference().at(c));
     return true;
 }
@@ -132,7 +134,8 @@ struct insert_rows {
     expression_row values;  ///< one per column of the table
     row_rules rules;
     conflict_rule conflict;
-    bool marks_updates = false;   ///< rows end with one more column, which is NULL unless DO UPDATE made them
+    /// The rows end with their keys. Unless the table is partitioned, those are NULL except where DO UPDATE made the row.
+    bool marks_updates = false;
     std::vector<sql_type> types;  ///< of the rows it passes on
     new_rows built{};
     row_copy scratch{};
@@ -158,7 +161,7 @@ struct insert_rows {
                     if (auto rival = find_conflict(writer, row)) {
                         if (conflict.action == query::conflict_action::update) {
                             if (!resolve(context, *rival, row, out, touched)) continue;
-                            if (marks_updates) out.put(width, datum{std::string_view()});
+                            if (marks_updates) out.put(width, datum{context.call.memory.copy(rival->row_key)});
                             finish_row(context, out);
                         } else {
                             writer.transaction().require_visible(rival->row_key);
@@ -169,7 +172,9 @@ struct insert_rows {
                 std::string_view key = writer.insert(*layout, row.reference());
                 if (conflict.action == query::conflict_action::update) touched.emplace(key);
                 rules.guards.require(context, guard_phase::written_row, *layout->table, row.reference());
-                if (marks_updates) out.put(width, {});
+                if (marks_updates)
+                    out.put(width,
+                            layout->table->is_partitioned() ? datum{context.call.memory.copy(key)} : nullable_datum());
                 finish_row(context, out);
             }
             // Rows in `out` borrow text from this unit.
@@ -223,7 +228,10 @@ private:
         table_writer& writer = context.shared.writer;
         auto stored = writer.transaction().latest(rival.row_key);
         if (!stored) throw error(errc::serialization_failure, "could not serialize access due to concurrent delete");
+        std::optional<partition_writer> partitions;
+        if (layout->table->is_partitioned()) partitions.emplace(writer, layout->table->id);
         std::string_view bytes = context.call.memory.copy(*stored);
+        if (partitions) bytes = context.call.memory.copy(partitions->in_root_format(rival.row_key, bytes));
         row_copy before;
         layout->decode(bytes, before.values, before.nulls);
 
@@ -257,11 +265,17 @@ private:
         }
         for (std::size_t k = 0; k < conflict.assigned.size(); ++k) out.put(conflict.assigned[k], cells[k]);
         row_copy after;
-        if (!passes_triggers(context, *layout, rival.row_key, &before, after, out, 0)) return false;
+        if (!passes_triggers(context, *layout, rival.row_key, &before, after, out, 0)) {
+            // A trigger of the other partition has stopped a move after the row left its own.
+            if (partitions && !writer.transaction().latest(rival.row_key))
+                throw error(errc::feature_not_supported, "invalid ON UPDATE specification");
+            return false;
+        }
         rules.apply(context, *layout, out, 0, guard_phase::updated_row);
         if (writer.has_nested_statements() && writer.transaction().latest(rival.row_key) != stored)
             throw changed_by_routine("updated");
         after.take(out, 0, width);
+        if (partitions) partitions->refuse_move(rival.row_key, after.reference());
         touched.emplace(writer.update(*layout, rival.row_key, before.reference(), after.reference()));
         rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
         if (writer.surroundings().several_changes) context.shared.changed.insert(rival.row_key);
@@ -289,7 +303,7 @@ struct update_rows {
     std::vector<sql_type> types;  ///< of the child's columns
     row_recheck recheck;
     bool merges = false;
-    bool moves_rows = false;                         ///< It assigns to the primary key.
+    bool moves_rows = false;                         ///< It assigns to the primary key, or the table is partitioned.
     std::shared_ptr<worst_case const> reservable{};  ///< null unless it only adds to reservable columns
     new_rows built{};
     row_copy before{}, after{};
@@ -382,7 +396,10 @@ private:
         if (!passes_triggers(context, *layout, key_of(row), &before, after, out, offset)) return false;
         if (!is_checked) rules.apply(context, *layout, out, offset, guard_phase::updated_row);
         after.take(out, offset, rules.types.size());
-        context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference());
+        std::string_view const key =
+            context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference());
+        // `tableoid` is read from the key.
+        if (layout->table->is_partitioned()) out.put(offset + rules.types.size(), datum{context.call.memory.copy(key)});
         return true;
     }
 
@@ -436,7 +453,7 @@ struct erase_rows {
             std::string_view const newest_key = newest->at(offset + width).value.t;
             before.take(*newest->rows, newest->number, offset, width);
             schema::row_reference const old_row = before.reference();
-            if (events && !events->before_row(*layout, newest_key, &old_row, nullptr)) return std::nullopt;
+            if (events && !writer.before_row(*layout, newest_key, &old_row, nullptr)) return std::nullopt;
             writer.erase(*layout, newest_key, old_row);
             ++context.shared.changed_rows;
             return newest;

@@ -78,6 +78,9 @@ private:
     enum class version : std::uint8_t { as_read, newer, skipped };
 
     version lock(claimed_table const& table, std::string_view key) {
+        if (auto const& lock_table = context_.shared.writer.surroundings().lock_table;
+            recheck_.has_partitions && lock_table)
+            lock_table(*recheck_.layout_of(key).table);
         bool const is_reserved = transaction_.is_late(key);
         if (is_reserved || !is_exclusive(key)) {
             if (!transaction_.lock(key, table.mode, table.wait)) return version::skipped;
@@ -105,6 +108,10 @@ private:
             if (found == outcome::unknown) return restart();
             if (found == outcome::deleted) return version::skipped;
             if (newest_key_ == locked) break;
+            if (storage::object_of(newest_key_) != storage::object_of(key)) {
+                throw error(errc::serialization_failure,
+                            "tuple to be locked was already moved to another partition due to concurrent update");
+            }
             seen = transaction_.snapshot_lsn();
             if (!transaction_.lock(newest_key_, table.mode, table.wait)) return version::skipped;
         }

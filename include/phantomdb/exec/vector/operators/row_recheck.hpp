@@ -8,6 +8,7 @@
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/mvcc/options.hpp>
 #include <phantomdb/schema/target_index.hpp>
+#include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>
@@ -39,6 +40,7 @@ public:
 
     std::vector<claimed_table> tables;
     std::vector<table_binding> const* bindings = nullptr;  ///< The statement's tables; borrowed.
+    bool has_partitions = false;                           ///< One of them is partitioned.
     /// Empty if the statement can only restart. Most plans never meet a changed row, so this is called when the first one does.
     std::function<conjunction()> compile_predicates;
     std::vector<std::size_t> fixed_positions;  ///< The statement restarts if one of these columns has changed.
@@ -64,8 +66,9 @@ public:
         schema::table_layout const& layout = layout_of(key);
         put(table.key_position, datum{key});
         for (claimed_table::column const& column : table.columns) {
-            int const ordinal =
-                table.has_descendants ? layout.table->find_column(column.name) : static_cast<int>(column.ordinal);
+            int const ordinal = table.has_descendants || layout.in_partition_tree
+                                    ? layout.table->find_column(column.name)
+                                    : static_cast<int>(column.ordinal);
             if (ordinal >= 0) put(column.position, layout.read(bytes, static_cast<std::size_t>(ordinal)));
         }
     }
@@ -79,6 +82,16 @@ public:
         chunk& tested = row();
         predicates_->narrow(context, tested);
         return tested.count == 1 ? result::matches : result::fails;
+    }
+
+    /// Returns the layout of the table that stores the row under `key`.
+    schema::table_layout const& layout_of(std::string_view key) const {
+        schema::object_id const id = storage::object_of(key);
+        auto const found = std::ranges::find_if(*bindings, [&](table_binding const& table) {
+            return table.partitions ? table.partitions->find(id) != nullptr : table.layout->table->id == id;
+        });
+        PHANTOMDB_ASSERT(found != bindings->end());
+        return found->partitions ? *found->partitions->find(id)->layout : *found->layout;
     }
 
     /// The copy, as a chunk of one row.
@@ -107,13 +120,6 @@ private:
     static bool is_same(type_id type, nullable_datum const& a, nullable_datum const& b) {
         if (a.null || b.null) return a.null == b.null;
         return physical_of(type) == physical::text ? a.value.t == b.value.t : compare(type, a.value, b.value) == 0;
-    }
-
-    schema::table_layout const& layout_of(std::string_view key) const {
-        auto const found = std::ranges::find(*bindings, storage::object_of(key),
-                                             [](table_binding const& table) { return table.layout->table->id; });
-        PHANTOMDB_ASSERT(found != bindings->end());
-        return *found->layout;
     }
 
     void put(std::size_t position, nullable_datum const& cell) {
