@@ -232,3 +232,13 @@ create policy few on draft as restrictive for select using (draft.id < 100);
 comment on policy own on draft is 'by author';
 create view first_drafts as select id from draft where id < 10 with local check option;
 alter table draft enable row level security, force row level security;
+
+-- It has no primary key, because PostgreSQL itself rejects what pg_dump --clean writes for one.
+create table reading (day date, id int, note text check (note <> '')) partition by range (day);
+create table reading_old partition of reading for values from (minvalue) to ('2026-01-01') partition by hash (id);
+create table reading_even partition of reading_old for values with (modulus 2, remainder 0);
+create table reading_odd partition of reading_old for values with (modulus 2, remainder 1);
+create table reading_rest partition of reading default;
+create index on reading (lower(note));
+create unique index on reading (day, id);
+insert into reading select date '2025-12-25' + i, i, 'n' || i from generate_series(1, 12) i;

@@ -135,6 +135,13 @@ class HiddenRows(Stage):
         self.assertIn("23505", duplicate)
         self.assertNotIn("DETAIL", duplicate)
 
+    def test_a_barrier_above_view_triggers_refuses_changes(self):
+        server = self.server()
+        self.sql(server, """create view lower as table t; create view safe with (security_barrier) as select * from lower where tenant = 1;
+            create function skip() returns trigger language plpgsql as 'begin return null; end';
+            create trigger skip instead of delete on lower for each row execute function skip()""")
+        self.refused(server, "delete from safe where checked(body)", "0A000")
+
     def test_reservable_columns_obey_with_check(self):
         server = self.server()
         self.sql(server, """create table stock (id int primary key, n int not null check (n >= 0)); insert into stock values (1, 5);
