@@ -60,7 +60,7 @@ std::string pattern_condition(std::string const& pattern, std::string const& sch
 listing list_relations(std::string const& kinds, std::string const& pattern, bool wide) {
     std::string in;
     for (char k : kinds) in += (in.empty() ? "'" : ", '") + std::string(1, k) + "'";
-    bool indexes = kinds == "i";
+    bool indexes = kinds == "iI";
     std::string query = std::string("SELECT n.nspname AS \"Schema\", c.relname AS \"Name\", ") + kind_word +
                         " AS \"Type\", pg_catalog.pg_get_userbyid(c.relowner) AS \"Owner\"";
     if (indexes) query += ", t.relname AS \"Table\"";
