@@ -85,6 +85,9 @@ class LikeOneTable(Stage):
         self.assertEqual(self.sql(server, "select distinct a from t2"), ["7"])
         self.refused(server, "copy t2 from stdin;\n1\t1\t1\n\\.\n", "23514")
 
+    def test_composite_keys_are_refused(self):
+        self.refused(self.start("data"), "create type pair as (a int, b int); create table t (k pair) partition by list (k)", "0A000")
+
     def test_a_new_leader_routes_rows(self):
         nodes = self.cluster()
         leader = self.leader_of(nodes)
