@@ -63,6 +63,9 @@ class Logical(Stage):
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
+    def assert_same_messages(self, both, source):
+        self.assertEqual(*(portable(self.sql(server, f"select encode(data, 'hex') from {source}")) for server in both))
+
     @contextlib.contextmanager
     def writers(self, nodes):
         stop, batches = threading.Event(), itertools.count(1000)
@@ -140,6 +143,20 @@ class Logical(Stage):
         self.assertNotIn("duplicate key", subscriber.log())
         self.sql(subscriber, "drop subscription s")
         self.assertEqual(self.sql(leader, "select slot_name from pg_replication_slots"), [])
+
+    def test_a_change_keeps_the_types_of_its_commit(self):
+        both = self.start("a"), self.postgres()
+        for script in (
+            f"""create type pair as (a int, b text); create type span as range (subtype = int); create domain code as text;
+                create table t (id int primary key, p pair, s span, c code[]); create publication p for table t; {SLOT}
+                insert into t values (1, (1, 'x'), '[1,2]', '{{a}}')""",
+            "alter type pair drop attribute a; insert into t values (2, row('y'))",
+            "alter type pair add attribute c int, add attribute d int; update t set s = null where id = 1",
+            "drop table t; drop type pair, span, code",
+        ):
+            for server in both:
+                self.sql(server, script)
+            self.assert_same_messages(both, changes())
 
     def test_pg_recvlogical_resumes_after_a_kill(self):
         server = self.start("a")

@@ -54,6 +54,11 @@ private:
         std::string description;
     };
 
+    struct composite {
+        std::shared_ptr<schema::type_descriptor const> descriptor;
+        std::shared_ptr<record_type const> fields;
+    };
+
     void emit(std::string data);
     void flush_truncations();
     relation const& describe(std::shared_ptr<schema::table_descriptor const> const& table);
@@ -76,7 +81,7 @@ private:
     exec::feed_position position_;
     bool is_in_transaction_ = false;
     std::map<schema::object_id, relation> relations_;
-    mutable std::map<schema::object_id, std::shared_ptr<record_type const>> record_types_;
+    mutable std::map<schema::object_id, composite> record_types_;
     std::vector<schema::object_id> truncated_;
     std::vector<logical_message> messages_;
     std::uint64_t count_ = 0;

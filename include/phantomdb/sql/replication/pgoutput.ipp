@@ -6,6 +6,7 @@
 #include <phantomdb/sql/replication/pgoutput.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/recoding.hpp>
+#include <phantomdb/value/record.hpp>
 #include <phantomdb/value/wire_modifier.hpp>
 
 #include <algorithm>
@@ -124,11 +125,13 @@ pgoutput_encoder::relation const& pgoutput_encoder::describe(
 std::string pgoutput_encoder::type_message(std::uint32_t oid, sql_type base) const {
     schema::catalog const& catalog = history_->catalog();
     std::string schema_name, name(facts(base.id).pg_name);
-    if (auto const element = schema::element_domain(catalog, oid); element || is_catalog_type(base.id)) {
+    auto element = history_->type_at(oid - 1, position_);  // The array of a domain has the next OID.
+    if (element && (!element->domain || is_array(element->domain->value.type.id))) element = nullptr;
+    if (element || is_catalog_type(base.id)) {
         auto const type =
             element ? element : history_->type_at(static_cast<schema::object_id>(base.modifier), position_);
         if (!type) {
-            throw error(errc::feature_not_supported, "cannot decode a change whose composite or range type was dropped")
+            throw error(errc::feature_not_supported, "cannot decode a change whose column type was dropped")
                 .with_hint("Skip its transaction by advancing the slot to " + lsn_text(position_.time + 1) + ".");
         }
         schema_name = type->schema_name;
@@ -183,13 +186,23 @@ enum_type const* pgoutput_encoder::find_enum(std::uint32_t id) const {
 }
 
 std::shared_ptr<record_type const> pgoutput_encoder::find_record(std::uint32_t id) const {
-    auto& type = record_types_[id];
-    if (!type) type = schema::describe_record(history_->catalog(), id);
-    return type;
+    composite& cached = record_types_[id];
+    if (cached.fields && schema::is_row_type(id)) return cached.fields;
+    auto const type = history_->type_at(id, position_);
+    if (!type || !type->attributes) return nullptr;
+    if (cached.descriptor == type) return cached.fields;
+    auto record = std::make_shared<record_type>();
+    record->id = id;
+    for (auto const& column : *type->attributes) {
+        if (!column.dropped) record->fields.push_back({column.name, column.type, column.domain});
+    }
+    cached = {type, record};
+    return record;
 }
 
 type_id pgoutput_encoder::find_subtype(std::uint32_t id) const {
-    return schema::describe_subtype(history_->catalog(), id);
+    auto const type = history_->type_at(id, position_);
+    return type && type->range ? type->range->subtype : type_id::unknown;
 }
 
 sql_type pgoutput_encoder::find_type(std::uint32_t id) const { return session_.objects.find_type(id); }

@@ -24,7 +24,7 @@ public:
     std::vector<exec::feed_request> feeds(exec::sql_view const& view, exec::feed_position since) const;
 
     std::shared_ptr<schema::table_descriptor const> table_at(schema::object_id id, exec::feed_position position) const;
-    /// Only enums have past definitions. Returns null for another type that has been dropped.
+    /// The row type of a table or view has no past definitions. Returns null if such a type has been dropped.
     std::shared_ptr<schema::type_descriptor const> type_at(schema::object_id id, exec::feed_position position) const;
     publication_list const& publications_at(exec::feed_position position) const;
 

@@ -36,7 +36,7 @@ void preserve_definition(sql_transaction& transaction, schema::catalog const& be
         past.database = before.schema(table->schema)->database;
     } else if (kind == schema::record_kind::type) {
         auto const type = before.type(id);
-        if (!type || type->labels.labels.empty()) return;
+        if (!type) return;
         past.database = before.schema(type->schema)->database;
     } else if (kind == schema::record_kind::database && before.database(id) && next.database(id)) {
         past.database = id;
