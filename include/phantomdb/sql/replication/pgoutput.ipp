@@ -38,6 +38,8 @@ pgoutput_encoder::pgoutput_encoder(session_core& session, bool is_binary)
 void pgoutput_encoder::set_history(schema_history const& history) {
     history_ = &history;
     record_types_.clear();
+    // A stream can outlive any number of tables. A dropped one is described again if it still has changes.
+    std::erase_if(relations_, [&](auto const& entry) { return !history.catalog().table(entry.first); });
 }
 
 void pgoutput_encoder::emit(std::string data) {
