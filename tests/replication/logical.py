@@ -158,6 +158,17 @@ class Logical(Stage):
                 self.sql(server, script)
             self.assert_same_messages(both, changes())
 
+    def test_a_table_without_a_key_has_the_identity_full(self):
+        both = self.start("a"), self.postgres()
+        writes = """alter table {0} replica identity full; insert into {0} values (1, 'a'), (2, null);
+                    update {0} set id = 3 - id; delete from {0} where id = 1; truncate {0};"""
+        for server in both:
+            self.sql(server, f"create publication p for all tables; {SLOT} create table bare (id int, v text)")
+            self.sql(server, "create table late (id int primary key deferrable, v text); create table t (id int primary key, v text)")
+            self.sql(server, "alter table t drop constraint t_pkey;" + "".join(map(writes.format, ("bare", "late", "t"))))
+            self.sql(server, "create table empty (); alter table empty replica identity full; insert into empty default values")
+        self.assert_same_messages(both, changes())
+
     def test_pg_recvlogical_resumes_after_a_kill(self):
         server = self.start("a")
         self.sql(server, TABLE)

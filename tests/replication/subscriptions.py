@@ -123,7 +123,7 @@ class Subscriptions(Stage):
     def test_statements_and_rights(self):
         [a] = self.publishers(1)
         self.sql(a, "create role clerk login; create database other; grant create on database postgres to clerk; create table bare (a int)")
-        self.assertEqual(self.sql(a, "select tablename from pg_publication_tables order by 1"), ["marks", "t"])
+        self.assertEqual(self.sql(a, "select tablename from pg_publication_tables order by 1"), ["bare", "marks", "t"])
         self.refused(a, "create publication q for table bare", "22023")
         self.refused(a, "create publication q for table t where (id > 0)", "0A000")
         self.refused(a, "alter table t reset (keep_changes)", "55000")

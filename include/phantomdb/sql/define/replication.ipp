@@ -169,7 +169,8 @@ public:
             if (next.feed.keeps_versions && !has_replica_key(next)) {
                 session_.note(
                     severity::warning, errc::warning,
-                    "table \"" + next.name + "\" is not sent until it has a primary key that is not deferrable");
+                    "table \"" + next.name +
+                        "\" is not sent to PhantomDB subscribers until it has a primary key that is not deferrable");
             }
             session_.lock_for_definition(id);
             edit.put(std::move(next));

@@ -8,6 +8,8 @@
 ///     Delete     'D' · OID · 'K' · old key
 ///     Truncate   'T' · count · flags · OID…
 ///     Commit     'C' · flags · commit LSN · end LSN · time
+///
+/// A table without a usable primary key has the replica identity FULL: 'O' and the whole old row replace the old key.
 #pragma once
 
 #include <phantomdb/sql/replication/schema_history.hpp>
@@ -38,7 +40,7 @@ public:
 
     /// `history` is borrowed until the next call.
     void set_history(schema_history const& history);
-    /// Adds a change of a table with a primary key, after a Begin message if it is the first of its transaction.
+    /// Adds a change, after a Begin message if it is the first of its transaction.
     void add(std::shared_ptr<schema::table_descriptor const> const& table, exec::feed_entry const& change);
     /// Ends the open transaction, if there is one.
     void commit();
@@ -51,6 +53,7 @@ private:
     struct relation {
         std::unique_ptr<schema::table_layout const> layout;
         std::vector<std::pair<std::size_t, bool>> columns;  // Each has its ordinal, and whether it is in the key.
+        bool has_key = false;
         std::string description;
     };
 

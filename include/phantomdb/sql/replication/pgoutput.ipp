@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/array_type_names.hpp>
 #include <phantomdb/catalog/extension_types.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/pgoutput.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/recoding.hpp>
@@ -65,7 +66,8 @@ void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const
     append_integers(data, table->id);
     if (!change.before.empty()) {
         std::string const old_key = tuple(target, change.before, true);
-        if (change.after.empty() || old_key != tuple(target, change.after, true)) data.append("K").append(old_key);
+        if (!target.has_key) data.append("O").append(old_key);
+        else if (change.after.empty() || old_key != tuple(target, change.after, true)) data.append("K").append(old_key);
     }
     if (!change.after.empty()) data.append("N").append(tuple(target, change.after, false));
     emit(std::move(data));
@@ -94,14 +96,16 @@ pgoutput_encoder::relation const& pgoutput_encoder::describe(
     relation& target = relations_[table->id];
     if (target.layout && target.layout->table == table) return target;
     target.layout = std::make_unique<schema::table_layout const>(table);
+    target.has_key = has_replica_key(*table);
     target.columns.clear();
     std::string attributes;
     std::vector<std::string> types;
     for (std::size_t i = 0; i < table->columns.size(); ++i) {
         schema::column_descriptor const& column = table->columns[i];
         if (column.dropped || column.generated == schema::generation::always_stored) continue;
-        bool const is_key = std::ranges::count(table->primary_constraint()->keys, static_cast<std::int16_t>(i),
-                                               &schema::index_key::column) > 0;
+        bool const is_key =
+            !target.has_key || std::ranges::count(table->primary_constraint()->keys, static_cast<std::int16_t>(i),
+                                                  &schema::index_key::column) > 0;
         target.columns.emplace_back(i, is_key);
         std::uint32_t const type = column.domain != 0 ? column.domain : oid_of(column.type);
         constexpr std::uint32_t first_unfixed_oid = 10'000;
@@ -114,7 +118,7 @@ pgoutput_encoder::relation const& pgoutput_encoder::describe(
     append_integers(data, table->id);
     append_name(data, table->schema_name);
     append_name(data, table->name);
-    append_integers(data, 'd', static_cast<std::uint16_t>(target.columns.size()));
+    append_integers(data, target.has_key ? 'd' : 'f', static_cast<std::uint16_t>(target.columns.size()));
     data += attributes;
     if (data == target.description) return target;
     for (std::string& type : types) emit(std::move(type));

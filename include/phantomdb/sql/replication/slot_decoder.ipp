@@ -12,7 +12,7 @@ namespace {
 void require_published_feeds(schema::catalog const& catalog, schema::object_id database) {
     for (auto const& [id, table] : catalog.tables()) {
         if (table->feed.keep_seconds != 0 || catalog.schema(table->schema)->database != database) continue;
-        if (!has_replica_key(*table) || !is_published(catalog, *table)) continue;
+        if (!is_published(catalog, *table)) continue;
         throw error(errc::object_not_in_prerequisite_state, "published table \"" + table->name + "\" keeps no changes")
             .with_hint("Use ALTER TABLE … SET (keep_changes = '1 day').");
     }
@@ -81,7 +81,7 @@ bool slot_decoder::publishes(schema::table_descriptor const& table, exec::feed_e
         is_selected |= is_member(*publication, table) &&
                        publication->kinds.find(static_cast<char>(change.kind)) != std::string::npos;
     }
-    return is_selected && has_replica_key(table);
+    return is_selected;
 }
 
 }  // namespace phantomdb::sql::replication

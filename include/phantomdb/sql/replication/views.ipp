@@ -60,7 +60,7 @@ void fill_publication_members(system_rows& rows) {
 void fill_publication_tables(system_rows& rows) {
     for (auto const& one : replication_here(rows).publications) {
         rows.each_table([&](schema::table_descriptor const& table) {
-            if (!is_member(one, table) || !has_replica_key(table)) return;
+            if (!is_member(one, table)) return;
             std::vector<std::string> columns;
             for (auto const& column : table.columns) {
                 if (!column.dropped) columns.push_back(column.name);
