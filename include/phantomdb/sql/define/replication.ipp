@@ -14,6 +14,7 @@
 #include <boost/algorithm/string/split.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace phantomdb::sql::ddl {
 
@@ -144,6 +145,10 @@ public:
         bool const needs_superuser = !is_publication || own_publication(name).all_tables;
         std::uint32_t& stored = is_publication ? own_publication(name).owner : own_subscription(name).owner;
         require_membership(session_, owner->id);
+        if (is_publication && stored != owner->id && !session_.is_superuser()) {
+            require_any_right(session_.catalog(), owner->id, guarded_object_of(session_.catalog(), database_),
+                              schema::rights::create);
+        }
         if (needs_superuser && !owner->superuser) {
             throw error(errc::insufficient_privilege,
                         "permission denied to change owner of \"" + std::string(name) + "\"")
@@ -258,8 +263,10 @@ private:
     }
 
     void set_options(schema::publication_descriptor& publication) {
+        std::set<std::string> names;
         for (ast option : node_.list("options")) {
             std::string const name(option.text("defname"));
+            if (!names.insert(name).second) throw error(errc::syntax_error, "conflicting or redundant options");
             if (name == "publish_via_partition_root") {
                 publication.via_root = option_flag(option);
                 continue;
