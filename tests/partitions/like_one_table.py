@@ -97,16 +97,14 @@ class LikeOneTable(Stage):
         self.sql(leader, "update t set a = a + 1; update plain set a = a + 1")
         self.assert_same_rows(leader)
 
-    def test_only_partitions_are_published(self):
+    def test_only_partitions_keep_changes(self):
         server = self.start("data")
-        parent = "create table t (a int primary key) partition by list (a)"
-        self.sql(server, "create publication p for all tables with (publish_via_partition_root)")
-        crash(server)
-        self.refused(server, parent, "0A000")
-        self.sql(server, f"alter publication p set (publish_via_partition_root = off); {parent}; create table d partition of t default")
+        self.sql(server, "create table t (a int) partition by list (a); create table d partition of t default")
+        self.refused(server, "create publication p for table t", "22023")
+        self.sql(server, "alter table d add primary key (a); create publication p for table t")
         self.assertEqual(self.sql(server, "select tablename from pg_publication_tables"), ["d"])
-        self.refused(server, "alter publication p set (publish_via_partition_root)", "0A000")
-        self.refused(server, "create publication q for table t", "0A000")
+        self.refused(server, "alter table d reset (keep_changes)", "55000")
+        self.sql(server, "alter table t detach partition d; alter table d reset (keep_changes)")
         self.refused(server, "alter table t set (keep_changes = '1 day')", "22023")
 
     def test_dumps_keep_keys_and_partitions(self):

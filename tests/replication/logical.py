@@ -13,6 +13,7 @@ from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
 
 PROGRAMS = servers.postgres.POSTGRES_15
 TABLE = "create table t (id int primary key, v text); create publication p for table t;"
+PARTITIONED = "create table t (id int primary key, v text) partition by list (id);"
 SLOT = "select slot_name from pg_create_logical_replication_slot('s', 'pgoutput');"
 REPLICATION = "postgres?replication=database"
 ALERT = "select count(*) from phantom.alerts where name = 'PhantomDBSlotFallsBehind'"
@@ -171,6 +172,56 @@ class Logical(Stage):
             self.sql(server, "alter table t drop constraint t_pkey;" + "".join(map(writes.format, ("bare", "late", "t"))))
             self.sql(server, "create table empty (); alter table empty replica identity full; insert into empty default values")
         self.assert_same_messages(both, changes())
+
+    def test_partitions_are_sent_as_by_postgresql(self):
+        both = self.start("a"), self.postgres()
+        listing = "table pg_publication_tables order by 1, 3; select prrelid::regclass::text from pg_publication_rel order by 1"
+        named = "p", "root", "branch", "leaf", "branch,p", "branch,root"
+        everything = f"""select pg_drop_replication_slot('s'); create publication every for all tables with (publish_via_partition_root);
+            {SLOT} insert into high values ('f', 35); truncate high; create database other;
+            \\connect other
+            create table u (a int) partition by list (a); truncate u; drop table u; create table u (a int) partition by list (a); truncate u"""
+        for script, publications in (
+            (pathlib.Path(__file__).with_name("logical_partitions.sql").read_text(), named),
+            ("drop table renamed", named),
+            (everything, ["every"]),
+        ):
+            for server in both:
+                self.sql(server, script)
+            crash(both[0])
+            self.assertEqual(*(self.sql(server, listing) for server in both))
+            for names in publications:
+                with self.subTest(names):
+                    self.assert_same_messages(both, changes().replace("'p'", f"'{names}'"))
+
+    def test_subscribers_follow_a_partitioned_table(self):
+        server, native, postgres = self.start("a"), self.start("b"), self.postgres()
+        subscribe = f"create subscription s connection 'postgresql://postgres@127.0.0.1:{server.port}/postgres' publication"
+        first, second = "create table one partition of t for values in (1);", "create table rest partition of t default;"
+        self.sql(server, f"{PARTITIONED} {first} insert into t values (1, 'copied'); create publication p for table t")
+        self.sql(server, "create table bare (a int); create publication root for all tables with (publish_via_partition_root)")
+        self.sql(native, f"{PARTITIONED} {first} {second} {subscribe} p")
+        self.sql(postgres, f"create table t (id int primary key, v text); create table bare (a int); {subscribe} root")
+        for script in "", second + "insert into t values (2); update t set id = 3 where id = 1", "truncate t; insert into t values (4)":
+            rows = self.sql(server, script + "; table t order by id")
+            for subscriber in native, postgres:
+                self.eventually(subscriber, "table t order by id", rows)
+        self.sql(server, "insert into bare values (1), (1), (2); update bare set a = 3 where a = 1; delete from bare where a = 2")
+        self.eventually(postgres, "table bare", ["3", "3"])
+        self.sql(native, "alter subscription s set publication root")
+        self.eventually(native, "select problem ~ 'publish_via_partition_root' from phantom.subscriptions", ["t"])
+
+    def test_a_partition_that_is_created_concurrently_is_published(self):
+        server = self.start("a")
+        for first, second in itertools.permutations(("create table d partition of t default", "alter publication p add table t")):
+            self.sql(server, PARTITIONED + "create publication p;" + SLOT)
+            with Client(server) as early, Client(server) as late:
+                early("begin;" + first)
+                late.send(second)
+                self.eventually(server, "select count(*) from pg_locks where not granted", ["1"])
+                self.assertEqual(early("commit") + late.receive(), [])
+            self.assertEqual(self.sql(server, "insert into t values (1);" + kinds()), ["BRIC"])
+            self.sql(server, "drop table t; drop publication p; select pg_drop_replication_slot('s')")
 
     def test_pg_recvlogical_resumes_after_a_kill(self):
         server = self.start("a")

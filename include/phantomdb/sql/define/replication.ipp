@@ -3,11 +3,11 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
-#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 
 #include <boost/algorithm/string/classification.hpp>
@@ -42,6 +42,10 @@ void set_feed_options(session_context& session, schema::table_descriptor& table,
                       (period.microseconds % 1'000'000 > 0);
         }
         set_keep_seconds(session.edit().now(), table, seconds);
+        if (seconds == 0 && replication::has_published_rows(session.edit().now(), table)) {
+            throw error(errc::object_not_in_prerequisite_state, "table \"" + table.name + "\" is published")
+                .with_hint("Detach it, or take its partitioned table out of its publications first.");
+        }
     }
 }
 
@@ -165,11 +169,10 @@ public:
         schema::catalog_edit& edit = session_.edit();
         edit.put(database_);
         for (auto const& [id, table] : session_.catalog().tables()) {
-            if (table->is_partitioned()) check_partitioned_feed(edit.now(), *table);
             if (!can_keep_changes(*table) || edit.now().schema(table->schema)->database != database_.id) continue;
             schema::table_descriptor next = *table;
             if (subscriptions().empty()) next.feed.keeps_versions = false;
-            heed_publications(edit.now(), next);
+            next.feed = replication::required_feed(edit.now(), next);
             if (next.feed == table->feed) continue;
             if (next.feed.keeps_versions && !has_replica_key(next)) {
                 session_.note(
@@ -229,8 +232,10 @@ private:
                     .with_detail("TABLES IN SCHEMA, lists of columns and WHERE are not supported.");
             }
             auto table = table_named(session_, name_of(named["relation"]), text_);
-            auto family =
-                named["relation"].flag("inh") ? schema::descendants_of(session_.catalog(), *table) : decltype(tables)();
+            // Partitions are not listed: they are published for as long as they are attached.
+            auto family = named["relation"].flag("inh") && !table->is_partitioned()
+                              ? schema::descendants_of(session_.catalog(), *table)
+                              : decltype(tables)();
             family.insert(family.begin(), std::move(table));
             for (auto& member : family) {
                 if (std::ranges::count(tables, member) == 0) tables.push_back(std::move(member));
@@ -239,20 +244,27 @@ private:
         return tables;
     }
 
+    /// Throws `invalid_parameter_value` if the table cannot be published.
+    void prepare_member(schema::table_descriptor const& table) {
+        if (table.is_partitioned() && !schema::is_temporary(table)) {
+            // This conflicts with a transaction that adds a partition, which would otherwise get no feed.
+            session_.lock_for_definition(table.id);
+            session_.edit().put(table);
+            return;
+        }
+        auto const refusal = [&] {
+            return error(errc::invalid_parameter_value, "cannot add relation \"" + table.name + "\" to publication");
+        };
+        if (!can_keep_changes(table))
+            throw refusal().with_detail("It is a temporary table, a system table or a materialized view.");
+        if (!has_replica_key(table)) throw refusal().with_hint("Give it a primary key that is not deferrable.");
+    }
+
     void add_tables(schema::publication_descriptor& publication) {
         for (auto const& table : named_tables()) {
             require_relation_owner(session_, {schema::relation_type::table, table->id, 0});
-            auto const refusal = [&] {
-                return error(errc::invalid_parameter_value,
-                             "cannot add relation \"" + table->name + "\" to publication");
-            };
-            if (table->is_partitioned()) {
-                throw error(errc::feature_not_supported, "a partitioned table in a publication is not supported")
-                    .with_hint("Name its partitions, or use FOR ALL TABLES.");
-            }
-            if (!can_keep_changes(*table))
-                throw refusal().with_detail("It is a temporary table, a system table or a materialized view.");
-            if (!has_replica_key(*table)) throw refusal().with_hint("Give it a primary key that is not deferrable.");
+            prepare_member(*table);
+            for (auto const& partition : schema::partitions_of(session_.catalog(), *table)) prepare_member(*partition);
             if (std::ranges::count(publication.tables, table->id) > 0) {
                 throw error(
                     errc::duplicate_object,
@@ -374,15 +386,7 @@ void begin_feed(session_context& session, schema::table_descriptor& table, ast_l
     heed_publications(session.edit().now(), table);
 }
 
-void check_partitioned_feed(schema::catalog const& catalog, schema::table_descriptor const& table) {
-    if (schema::is_temporary(table)) return;
-    for (auto const& publication : catalog.database(catalog.schema(table.schema)->database)->replication.publications) {
-        if (!publication.all_tables || !publication.via_root) continue;
-        throw error(errc::feature_not_supported,
-                    "publish_via_partition_root is not supported for partitioned table \"" + table.name + "\"")
-            .with_hint("Turn the option off in publication \"" + publication.name + "\".");
-    }
-}
+void check_partitioned_feed(schema::catalog const&, schema::table_descriptor const&) {}
 
 void alter_feed(session_context& session, schema::object_id id, ast_list options, bool resets) {
     schema::table_descriptor table = *session.edit().now().table(id);

@@ -3,8 +3,8 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
-#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
+#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
@@ -62,7 +62,7 @@ change_applier::change_applier(session_core& session, schema::subscription_descr
     find_table();
     find_columns();
     origin_ = catalog_->database(session.database)->replication.origin;
-    is_published_ = is_published(*catalog_, *table_);
+    is_published_ = has_published_rows(*catalog_, *table_);
     for (auto const& [id, routine] : catalog_->all<schema::routine_descriptor>()) {
         if (routine->name != subscription.merge_function || merged_type(*routine) != schema::row_type_id(table_->id) ||
             catalog_->schema(routine->schema)->name != subscription.merge_schema)
@@ -105,12 +105,12 @@ void change_applier::find_table() {
     for (;;) {
         auto const* const home = session_.catalog().find_schema(session_.database, sent_.schema);
         table_ = home ? session_.catalog().find_table(home->id, sent_.name) : nullptr;
+        if (table_ && table_->is_partitioned())
+            throw error(errc::feature_not_supported, "subscriptions cannot write partitioned table " + name);
         if (!table_ || !can_keep_changes(*table_)) {
             throw error(errc::undefined_table, "logical replication target relation " + name + " does not exist")
                 .with_hint("Create the table here as it is on the publisher.");
         }
-        if (table_->is_partitioned())
-            throw error(errc::feature_not_supported, "subscriptions cannot write partitioned table " + name);
         if (!has_replica_key(*table_)) {
             throw error(errc::object_not_in_prerequisite_state,
                         "table " + name + " has no primary key, or a deferrable one")

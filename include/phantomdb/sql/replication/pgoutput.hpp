@@ -40,8 +40,10 @@ public:
 
     /// `history` is borrowed until the next call.
     void set_history(schema_history const& history);
-    /// Adds a change, after a Begin message if it is the first of its transaction.
-    void add(std::shared_ptr<schema::table_descriptor const> const& table, exec::feed_entry const& change);
+    /// Adds a change, after a Begin message if it is the first of its transaction. The message has the name and the
+    /// columns of `published`, which is the table or one of its ancestors.
+    void add(std::shared_ptr<schema::table_descriptor const> const& table,
+             std::shared_ptr<schema::table_descriptor const> const& published, exec::feed_entry const& change);
     /// Ends the open transaction, if there is one.
     void commit();
 
@@ -67,7 +69,8 @@ private:
     relation const& describe(std::shared_ptr<schema::table_descriptor const> const& table);
     std::string type_message(std::uint32_t oid, sql_type base) const;
     void append_name(std::string& out, std::string_view name) const;
-    std::string tuple(relation const& target, std::string_view row, bool is_key_only) const;
+    std::string tuple(relation const& target, schema::table_layout const& source, std::string_view row,
+                      bool is_key_only) const;
 
     std::uint32_t find(type_id type, std::string_view name) const override;
     void append(std::string& out, type_id type, std::uint32_t id) const override;

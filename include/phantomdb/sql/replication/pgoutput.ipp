@@ -49,6 +49,7 @@ void pgoutput_encoder::emit(std::string data) {
 }
 
 void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const& table,
+                           std::shared_ptr<schema::table_descriptor const> const& published,
                            exec::feed_entry const& change) {
     position_ = change.position;
     if (!std::exchange(is_in_transaction_, true)) {
@@ -58,18 +59,20 @@ void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const
     }
     bool const is_truncation = change.kind == exec::change_kind::truncate;
     if (!is_truncation || std::ranges::count(truncated_, table->id) > 0) flush_truncations();
-    relation const& target = describe(table);
+    relation const& target = describe(published);
+    schema::table_layout const& source = *describe(table).layout;
     // A subscriber can truncate tables that reference each other only if one message names them all.
     if (is_truncation) return truncated_.push_back(table->id);
 
     std::string data(1, static_cast<char>(change.kind));
-    append_integers(data, table->id);
+    append_integers(data, published->id);
     if (!change.before.empty()) {
-        std::string const old_key = tuple(target, change.before, true);
+        std::string const old_key = tuple(target, source, change.before, true);
         if (!target.has_key) data.append("O").append(old_key);
-        else if (change.after.empty() || old_key != tuple(target, change.after, true)) data.append("K").append(old_key);
+        else if (change.after.empty() || old_key != tuple(target, source, change.after, true))
+            data.append("K").append(old_key);
     }
-    if (!change.after.empty()) data.append("N").append(tuple(target, change.after, false));
+    if (!change.after.empty()) data.append("N").append(tuple(target, source, change.after, false));
     emit(std::move(data));
 }
 
@@ -158,16 +161,22 @@ void pgoutput_encoder::append_name(std::string& out, std::string_view name) cons
     out += '\0';
 }
 
-std::string pgoutput_encoder::tuple(relation const& target, std::string_view row, bool is_key_only) const {
+std::string pgoutput_encoder::tuple(relation const& target, schema::table_layout const& source, std::string_view row,
+                                    bool is_key_only) const {
     std::string out, field;
     append_integers(out, static_cast<std::uint16_t>(target.columns.size()));
-    for (auto const& [ordinal, is_key] : target.columns) {
-        nullable_datum const cell = is_key || !is_key_only ? target.layout->read(row, ordinal) : nullable_datum();
+    for (auto const& [place, is_key] : target.columns) {
+        // A partition can lack a column in the middle of the ALTER TABLE that adds it.
+        std::int16_t const own_place =
+            schema::ordinal_in(*source.table, *target.layout->table, static_cast<std::int16_t>(place));
+        auto const ordinal = static_cast<std::size_t>(own_place);
+        nullable_datum const cell =
+            own_place >= 0 && (is_key || !is_key_only) ? source.read(row, ordinal) : nullable_datum();
         if (cell.null) {
             out += 'n';
             continue;
         }
-        sql_type const type = target.layout->table->columns[ordinal].type;
+        sql_type const type = source.table->columns[ordinal].type;
         field.clear();
         if (is_binary_) append_binary(field, type, cell.value, formats_);
         else append_text(field, type, cell.value, formats_);

@@ -8,10 +8,10 @@
 #pragma once
 
 #include <phantomdb/catalog/row_security.hpp>
-#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
+#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/table/feed/restore_history.hpp>
 
@@ -72,8 +72,15 @@ private:
             if (publication == all.end())
                 throw error(errc::undefined_object, "publication \"" + name + "\" does not exist");
             for (auto const& [id, table] : catalog_->tables()) {
-                if (!is_member(*publication, *table) || catalog_->schema(table->schema)->database != database->id)
-                    continue;
+                if (table->is_partitioned() || catalog_->schema(table->schema)->database != database->id) continue;
+                auto const level =
+                    published_level(*publication, *table, schema::partition_ancestors(*catalog_, *table));
+                if (!level) continue;
+                if (*level > 0) {
+                    throw error(errc::feature_not_supported,
+                                "publish_via_partition_root is not supported for PhantomDB subscribers")
+                        .with_hint("Turn the option off in publication \"" + name + "\".");
+                }
                 if (!has_replica_key(*table)) continue;
                 if (table->feed.keep_seconds == 0 || !table->feed.keeps_versions) {
                     throw error(errc::object_not_in_prerequisite_state,

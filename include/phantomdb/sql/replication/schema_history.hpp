@@ -1,6 +1,7 @@
 /// @file Defines `schema_history`, which returns the definitions that were in force at a change. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
 
 #include <map>
@@ -23,12 +24,16 @@ public:
     /// Returns the requests that read all changes after `since`, including retired ones. They borrow from this object.
     std::vector<exec::feed_request> feeds(exec::sql_view const& view, exec::feed_position since) const;
 
-    std::shared_ptr<schema::table_descriptor const> table_at(schema::object_id id, exec::feed_position position) const;
+    /// Returns the table of a change that was read from `feeds`, or null if it belongs to another database.
+    std::shared_ptr<schema::table_descriptor const> table_of(exec::feed_entry const& change) const;
+    ancestor_list ancestors_at(schema::table_descriptor const& table, exec::feed_position position) const;
     /// The row type of a table or view has no past definitions. Returns null if such a type has been dropped.
     std::shared_ptr<schema::type_descriptor const> type_at(schema::object_id id, exec::feed_position position) const;
     publication_list const& publications_at(exec::feed_position position) const;
 
 private:
+    std::shared_ptr<schema::table_descriptor const> table_at(schema::object_id id, exec::feed_position position) const;
+
     /// The key is an object with the position at which the definition was replaced.
     template <class Definition>
     using versions = std::map<std::pair<schema::object_id, exec::feed_position>, std::shared_ptr<Definition const>>;

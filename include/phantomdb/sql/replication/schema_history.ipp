@@ -12,6 +12,8 @@ namespace phantomdb::sql::replication {
 schema_history::schema_history(exec::sql_view const& view, std::shared_ptr<schema::catalog const> catalog,
                                schema::object_id database, exec::logical_lsn from)
     : catalog_(std::move(catalog)), database_(database) {
+    static schema::table_descriptor const table_zero{};  // Its changes are the truncations of partitioned tables.
+    feeds_.push_back({&table_zero, {}, mvcc::feed_part::retired});
     for (auto const& [id, table] : catalog_->tables()) {
         if (table->feed.keep_seconds != 0 && (database == 0 || catalog_->schema(table->schema)->database == database))
             feeds_.push_back({table.get(), {}, mvcc::feed_part::changes});
@@ -46,6 +48,24 @@ std::shared_ptr<schema::table_descriptor const> schema_history::table_at(schema:
                                                                          exec::feed_position position) const {
     auto const past = find(tables_, id, position);
     return past ? past : catalog_->table(id);
+}
+
+std::shared_ptr<schema::table_descriptor const> schema_history::table_of(exec::feed_entry const& change) const {
+    if (schema::object_id const id = feeds_[change.table].table->id) return table_at(id, change.position);
+    auto const id = mvcc::load_big_endian<schema::object_id>(change.before);
+    auto const current = catalog_->table(id);
+    if (current && catalog_->schema(current->schema)->database != database_) return nullptr;
+    return table_at(id, change.position);
+}
+
+ancestor_list schema_history::ancestors_at(schema::table_descriptor const& table, exec::feed_position position) const {
+    ancestor_list ancestors;
+    for (auto const* child = &table; child->is_partition(); child = ancestors.back().get()) {
+        auto parent = table_at(child->parents.front(), position);
+        if (!parent) break;  // Older versions did not preserve partitioned tables.
+        ancestors.push_back(std::move(parent));
+    }
+    return ancestors;
 }
 
 std::shared_ptr<schema::type_descriptor const> schema_history::type_at(schema::object_id id,

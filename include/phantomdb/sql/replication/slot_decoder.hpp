@@ -32,7 +32,7 @@ public:
     logical_lsn position() const { return std::min(cursor_.time + (cursor_.number == UINT32_MAX), end_); }
 
 private:
-    bool publishes(schema::table_descriptor const& table, exec::feed_entry const& change) const;
+    void encode_if_published(exec::feed_entry const& change);
     void encode_batch(exec::sql_view const& view, decoding_limits limits);
 
     session_core& session_;

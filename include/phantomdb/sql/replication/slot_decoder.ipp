@@ -1,7 +1,6 @@
 /// @file Merges the feeds of a database, and filters them by the publications that were in force at each change.
 #pragma once
 
-#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/slot_decoder.hpp>
 
 namespace phantomdb::sql::replication {
@@ -12,7 +11,7 @@ namespace {
 void require_published_feeds(schema::catalog const& catalog, schema::object_id database) {
     for (auto const& [id, table] : catalog.tables()) {
         if (table->feed.keep_seconds != 0 || catalog.schema(table->schema)->database != database) continue;
-        if (!is_published(catalog, *table)) continue;
+        if (!has_published_rows(catalog, *table)) continue;
         throw error(errc::object_not_in_prerequisite_state, "published table \"" + table->name + "\" keeps no changes")
             .with_hint("Use ALTER TABLE … SET (keep_changes = '1 day').");
     }
@@ -62,8 +61,7 @@ void slot_decoder::encode_batch(exec::sql_view const& view, decoding_limits limi
         }
         has_more_ = bytes >= batch_bytes;
         if (has_more_) return;
-        auto const table = history_->table_at(feeds[change.table].table->id, change.position);
-        if (publishes(*table, change)) encoder_.add(table, change);
+        encode_if_published(change);
         bytes += exec::change_version::bytes + change.before.size() + change.after.size();
         cursor_ = change.position;
     }
@@ -71,17 +69,25 @@ void slot_decoder::encode_batch(exec::sql_view const& view, decoding_limits limi
     cursor_ = exec::position_before(limits.lsn);
 }
 
-bool slot_decoder::publishes(schema::table_descriptor const& table, exec::feed_entry const& change) const {
+void slot_decoder::encode_if_published(exec::feed_entry const& change) {
+    auto const table = history_->table_of(change);
+    if (!table) return;
+    ancestor_list const ancestors = history_->ancestors_at(*table, change.position);
+    std::size_t top_level = 0;
     auto const& publications = history_->publications_at(change.position);
     bool is_selected = false;
     for (std::string const& name : options_.publications) {
         auto const publication = std::ranges::find(publications, name, &schema::publication_descriptor::name);
         if (publication == publications.end())
             throw error(errc::undefined_object, "publication \"" + name + "\" does not exist");
-        is_selected |= is_member(*publication, table) &&
-                       publication->kinds.find(static_cast<char>(change.kind)) != std::string::npos;
+        auto const level = published_level(*publication, *table, ancestors);
+        if (!level) continue;
+        top_level = std::max(top_level, *level);
+        is_selected |= publication->kinds.find(static_cast<char>(change.kind)) != std::string::npos;
     }
-    return is_selected;
+    // As in PostgreSQL, the TRUNCATE of a partition is not sent under an ancestor's name, which would empty all others.
+    if (!is_selected || (top_level > 0 && change.kind == exec::change_kind::truncate)) return;
+    encoder_.add(table, top_level == 0 ? table : ancestors[top_level - 1], change);
 }
 
 }  // namespace phantomdb::sql::replication

@@ -1,6 +1,7 @@
 /// @file Defines what table/feed/change_feed.hpp declares.
 #pragma once
 
+#include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
 #include <phantomdb/table/feed/feed_reader.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
@@ -163,6 +164,18 @@ inline void trim(sql_transaction& transaction, schema::table_descriptor const& t
     transaction.put(start, feed_value(change_kind::start, {}));
 }
 
+/// A partitioned table has no feed, but slots must tell its TRUNCATE from that of its partitions. The record is a
+/// retired change of table 0, with the table's ID in place of the old row.
+inline void put_partitioned_truncation(sql_transaction& transaction, schema::table_descriptor const& table) {
+    if (schema::is_temporary(table)) return;
+    transaction.lock(slot_creation_lock(), mvcc::lock_mode::key_share);
+    if (slot_horizon(transaction.latest_view()) == mvcc::unstamped) return;
+    std::string id;
+    mvcc::append_big_endian(id, table.id);
+    put_change(transaction, 0, transaction.next_change_number(), feed_value(change_kind::truncate, {}, id),
+               mvcc::feed_part::retired);
+}
+
 inline void put_erasure(sql_transaction& transaction, schema::table_descriptor const& table, change_kind kind,
                         change_version const& version, std::string_view key_row) {
     if (table.feed.keep_seconds == 0) return;
@@ -199,6 +212,7 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
 }
 
 void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table) {
+    if (table.is_partitioned()) return detail::put_partitioned_truncation(transaction, table);
     if (!table.feed.is_on()) return;
     change_source const source{{mvcc::unstamped, 0, transaction.next_change_number()}};
     if (table.feed.keep_seconds != 0)

@@ -3,6 +3,7 @@
 
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
 
 #include <algorithm>
@@ -32,7 +33,8 @@ void preserve_definition(sql_transaction& transaction, schema::catalog const& be
     past_definition past{kind, id, 0, {}};
     if (kind == schema::record_kind::table) {
         auto const table = before.table(id);
-        if (!table || table->feed.keep_seconds == 0) return;
+        if (!table || schema::is_temporary(*table)) return;
+        if (table->feed.keep_seconds == 0 && !table->is_partitioned()) return;
         past.database = before.schema(table->schema)->database;
     } else if (kind == schema::record_kind::type) {
         auto const type = before.type(id);
@@ -85,6 +87,8 @@ void purge_slot_history(sql_transaction& transaction) {
         if (past.kind == schema::record_kind::table) tables.insert(past.id);
         transaction.erase(entry.key);
     }
+    auto truncations = view.scan(mvcc::feed_prefix(0, retired), feed_key_at(0, retired, horizon));
+    for (storage::slice entry; truncations.next(entry);) transaction.erase(entry.key);
     for (schema::object_id const table : tables)
         transaction.erase_span(mvcc::feed_prefix(table, retired), feed_key_at(table, retired, horizon));
 }
