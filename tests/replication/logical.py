@@ -171,6 +171,7 @@ class Logical(Stage):
             self.sql(server, "create table late (id int primary key deferrable, v text); create table t (id int primary key, v text)")
             self.sql(server, "alter table t drop constraint t_pkey;" + "".join(map(writes.format, ("bare", "late", "t"))))
             self.sql(server, "create table empty (); alter table empty replica identity full; insert into empty default values")
+            self.sql(server, "create materialized view m as select 1; create materialized view n as select 2; drop materialized view n")
         self.assert_same_messages(both, changes())
 
     def test_partitions_are_sent_as_by_postgresql(self):

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -24,7 +25,8 @@ public:
     /// Returns the requests that read all changes after `since`, including retired ones. They borrow from this object.
     std::vector<exec::feed_request> feeds(exec::sql_view const& view, exec::feed_position since) const;
 
-    /// Returns the table of a change that was read from `feeds`, or null if it belongs to another database.
+    /// Returns the table of a change that was read from `feeds`, or null for another database's table and for a
+    /// materialized view.
     std::shared_ptr<schema::table_descriptor const> table_of(exec::feed_entry const& change) const;
     ancestor_list ancestors_at(schema::table_descriptor const& table, exec::feed_position position) const;
     /// The row type of a table or view has no past definitions. Returns null if such a type has been dropped.
@@ -48,6 +50,7 @@ private:
     std::shared_ptr<schema::catalog const> catalog_;
     schema::object_id database_;
     std::vector<exec::feed_request> feeds_;
+    std::set<schema::object_id> materialized_views_;  // One is an ordinary table while CREATE fills it.
     versions<schema::table_descriptor> tables_;
     versions<schema::type_descriptor> types_;
     versions<publication_list> publications_;
