@@ -111,6 +111,11 @@ class HiddenRows(Stage):
         self.sql(server, "alter policy mine on t using (tenant + 0 = current_setting('app.tenant')::int)")
         for word in "secret", "absent":
             self.refused(server, f"set app.tenant = x; select from t where body like '%{word}%'", "22P02", user="ann")
+        setting = "current_setting('app.tenant')"
+        self.sql(server, f"alter policy mine on t using ({setting} = 'all' or tenant + 0 = {setting}::int)")
+        query = "select count(*) from t where body like '%secret%'"
+        self.assertEqual(self.sql(server, f"set app.tenant = 'all'; {query}", user="ann"), self.sql(server, query))
+        self.refused(server, "set app.tenant = x; select from t where body like '%absent%'", "22P02", user="ann")
 
     def test_a_partial_search_index_counts_no_hidden_row(self):
         server = self.server()

@@ -141,13 +141,15 @@ std::optional<constant_part> plan_compiler::constant_part_of(std::span<node cons
 void plan_compiler::add_policy_operands(node policy, std::vector<constant_part>& parts) {
     using enum query::expression_kind;
     query::expression const& e = q_.expressions[policy];
+    if (plan::uses(q_, policy).empty() && plan::is_movable(q_, policy))
+        return parts.push_back({constant_part::form::constant, expression(policy, {}), {}});
     bool const is_logical = e.kind == logical_and || e.kind == logical_or || e.kind == logical_not;
     if (!is_logical && e.kind != call && e.kind != array_test && e.kind != in_list) return;
-    for (node const operand : q_.list(e.arguments)) {
-        if (is_logical || !plan::uses(q_, operand).empty()) add_policy_operands(operand, parts);
-        else if (plan::is_movable(q_, operand))
-            parts.push_back({constant_part::form::constant, expression(operand, {}), {}});
-    }
+    constant_part whole;
+    if (e.kind == logical_and) whole.what = constant_part::form::conjunction;
+    if (e.kind == logical_or) whole.what = constant_part::form::disjunction;
+    for (node const operand : q_.list(e.arguments)) add_policy_operands(operand, whole.parts);
+    parts.push_back(std::move(whole));
 }
 
 std::vector<constant_part> plan_compiler::constant_parts() {
@@ -187,7 +189,9 @@ std::vector<constant_part> plan_compiler::constant_parts() {
     visit(visit, q_.root, true);
     for (plan::plan_node const& p : plan_.nodes) {
         if (!plan::uses_method(p.access) && p.pattern == pattern_kind::absent) continue;
-        for (node const policy : q_.list(q_.relations[p.relation].checks)) add_policy_operands(policy, made);
+        made.emplace_back().what = constant_part::form::conjunction;
+        for (node const policy : q_.list(q_.relations[p.relation].checks))
+            add_policy_operands(policy, made.back().parts);
     }
     return made;
 }
