@@ -58,6 +58,7 @@
 #include <phantomdb/functions/packed/bits.ipp>
 #include <phantomdb/functions/packed/citext.ipp>
 #include <phantomdb/functions/packed/collations.ipp>
+#include <phantomdb/functions/packed/encodings.ipp>
 #include <phantomdb/functions/packed/functions.ipp>
 #include <phantomdb/functions/packed/hashes.ipp>
 #include <phantomdb/functions/packed/hstore.ipp>
@@ -71,8 +72,10 @@
 #include <phantomdb/functions/packed/ranges.ipp>
 #include <phantomdb/functions/packed/row_version.ipp>
 #include <phantomdb/functions/packed/shapes.ipp>
+#include <phantomdb/functions/packed/sizes.ipp>
 #include <phantomdb/functions/packed/strings.ipp>
 #include <phantomdb/functions/packed/trigrams.ipp>
+#include <phantomdb/functions/packed/xml.ipp>
 #include <phantomdb/functions/records.ipp>
 #include <phantomdb/functions/regex/alphabet.ipp>
 #include <phantomdb/functions/regex/automaton.ipp>
@@ -200,5 +203,6 @@
 #include <phantomdb/value/text_encoding.ipp>
 #include <phantomdb/value/text_io.ipp>
 #include <phantomdb/value/validity.ipp>
+#include <phantomdb/value/xml_syntax.ipp>
 
 #endif

@@ -102,8 +102,10 @@
 #include <phantomdb/sql/bind/function_scan.ipp>
 #include <phantomdb/sql/bind/grouping.ipp>
 #include <phantomdb/sql/bind/grouping_sets.ipp>
+#include <phantomdb/sql/bind/hypothetical_set.ipp>
 #include <phantomdb/sql/bind/implication.ipp>
 #include <phantomdb/sql/bind/inheritance.ipp>
+#include <phantomdb/sql/bind/inline_call.ipp>
 #include <phantomdb/sql/bind/insert.ipp>
 #include <phantomdb/sql/bind/join.ipp>
 #include <phantomdb/sql/bind/lineage.ipp>
@@ -138,8 +140,10 @@
 #include <phantomdb/sql/bind/volatile_case.ipp>
 #include <phantomdb/sql/bind/window.ipp>
 #include <phantomdb/sql/bind/with.ipp>
+#include <phantomdb/sql/bind/xml.ipp>
 #include <phantomdb/sql/collation/apply.ipp>
 #include <phantomdb/sql/collation/icu.ipp>
+#include <phantomdb/sql/collation/normalization.ipp>
 #include <phantomdb/sql/collation/unaccent.ipp>
 #include <phantomdb/sql/completion.ipp>
 #include <phantomdb/sql/completion/statement_outline.ipp>
@@ -163,6 +167,7 @@
 #include <phantomdb/sql/define/alter_storage.ipp>
 #include <phantomdb/sql/define/bound_body.ipp>
 #include <phantomdb/sql/define/builder.ipp>
+#include <phantomdb/sql/define/builder_foreign_keys.ipp>
 #include <phantomdb/sql/define/cast.ipp>
 #include <phantomdb/sql/define/collation.ipp>
 #include <phantomdb/sql/define/comment.ipp>
@@ -333,6 +338,7 @@
 #include <phantomdb/sql/system/functions.ipp>
 #include <phantomdb/sql/system/information_schema.ipp>
 #include <phantomdb/sql/system/planner_statistics.ipp>
+#include <phantomdb/sql/system/session_information.ipp>
 #include <phantomdb/sql/system/statistics.ipp>
 #include <phantomdb/sql/system/tables.ipp>
 #include <phantomdb/sql/upkeep.ipp>

@@ -18,6 +18,10 @@ comment on constraint t_up_fkey on t is 'key';
 comment on trigger late on t is 'trigger';
 comment on type mood is 'type';
 alter table t rename constraint t_n_check to renamed;
+create table parted (id int primary key, n int references t) partition by list (id);
+create table part partition of parted default;
+create table points_at (id int references parted);
+create statistics both_columns on id, up from t;
 create function differences(system_table text, key text, test text default 'true') returns int language plpgsql as $$
 declare
     wanted record;
@@ -36,6 +40,14 @@ select t, k, differences(t, k) from (values ('pg_attrdef', 'adrelid'), ('pg_attr
     ('pg_policy', 'polrelid'), ('pg_rewrite', 'ev_class'), ('pg_sequence', 'seqrelid'), ('pg_tables', 'tablename'),
     ('pg_trigger', 'tgrelid'), ('pg_type', 'oid'), ('pg_type', 'typname')) keys (t, k) order by 1, 2;
 select differences('pg_description', 'objoid', 'objoid >= 16384');
+select t, k, differences(t, k) from (values ('pg_constraint', 'confrelid'), ('pg_inherits', 'inhparent'), ('pg_partitioned_table', 'partrelid'),
+    ('pg_sequences', 'sequencename'), ('pg_stat_all_tables', 'relid'), ('pg_stat_user_tables', 'relname'), ('pg_statistic_ext', 'stxrelid')) keys (t, k);
+select differences('pg_depend', 'objid', 'objid >= 16384'), differences('pg_depend', 'refobjid', 'refobjid >= 16384');
+begin;
+create view later as select id from v;
+select count(*) from pg_depend where refobjid = 'v'::regclass;
+rollback;
+select count(*) from pg_depend where refobjid = 'v'::regclass;
 select relname, relkind from pg_class where relname in ('t', 'v', 't', null, 'by_n', 'pair', 'absent') order by 1;
 select count(*) from pg_class where oid = null::oid or oid = any ('{0,1}');
 select conname, pg_get_constraintdef(k.oid) from pg_constraint k join pg_class c on c.oid = conrelid

@@ -76,3 +76,19 @@ alter table seat drop constraint seat_pkey;
 create unique index seat_id on seat (id);
 alter table seat add primary key using index seat_id;
 select * from seat where id = 12;
+-- The equal keys of a new table become one.
+create table twin_a (id int unique, constraint twin_first primary key (id));
+create table twin_b (id int primary key unique, n int unique, constraint twin_named unique (n), unique (n) deferrable);
+create table twin_c (id int constraint twin_kept unique primary key, n int, unique (id, n), unique (n, id));
+create table twin_d (id int primary key, constraint twin_later unique (id));
+alter table twin_d add unique (id);
+create table twin_e (x int unique, a int unique deferrable primary key, b int unique deferrable, unique (b));
+create table twin_f (a int primary key unique unique deferrable, b int constraint twin_f_b_key unique, constraint twin_lost unique (b));
+select conrelid::regclass, conname, contype, condeferrable from pg_constraint where conname like 'twin%';
+-- SET CONSTRAINTS finds a name by the search path.
+create schema elsewhere create table pairs (n int constraint far_key unique deferrable, m int constraint twin_b_n_key unique);
+create temporary table near (n int constraint near_key unique deferrable);
+begin;
+set constraints twin_b_n_key, elsewhere.far_key, near_key deferred;
+set constraints far_key deferred;
+rollback;

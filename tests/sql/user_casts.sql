@@ -33,3 +33,17 @@ drop function total cascade;
 select * from totals;
 drop type mood cascade;
 select count(*) from pg_cast where oid >= 16384 and castmethod = 'i';
+-- A cast on a domain is stored, and queries ignore it.
+create domain color as int;
+create function color_text(color) returns text return to_hex($1);
+create cast (color as text) with function color_text(color) as implicit;
+create cast (color as text) with inout;
+create cast (text as color) with inout;
+select 255::color::text, 255::text;
+select castsource::regtype, casttarget::regtype, castfunc::regproc from pg_cast where 'color'::regtype in (castsource, casttarget);
+drop function color_text;
+drop cast (color as text);
+drop function color_text;
+drop domain color;
+drop domain color cascade;
+select count(*) from pg_cast where oid >= 16384 and castmethod = 'i';

@@ -52,7 +52,7 @@ TEST_CASE("casts happen in the contexts PostgreSQL lets them happen in") {
         INFO(*row[0] << " to " << *row[1]);
         CHECK(castable(from, to) == wanted);
     }
-    CHECK(known == 190);
+    CHECK(known == 196);
     CHECK(castable(type_id::uuid, type_id::text) == cast_context::assignment);
     CHECK(castable(type_id::text, type_id::uuid) == cast_context::explicit_only);
     CHECK(castable(type_id::uuid, type_id::int4) == cast_context::none);

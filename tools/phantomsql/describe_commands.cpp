@@ -77,25 +77,28 @@ listing listing_for(std::string const& name, std::string const& pattern, bool wi
                           pattern, wide);
 }
 
-/// Double quotes stay: they keep the case of a name.
-std::string pattern_in(command_call const& call) {
-    std::string const text = call.text();
-    return text.substr(0, text.find_last_not_of("; ") + 1);
+/// The catalog lists the schema `phantom` only while it is in the search path, so `work` runs with it there if the
+/// pattern names it.
+template <class Work>
+void with_named_schema(target& from, std::string const& pattern, Work const& work) {
+    if (pattern != "phantom" && !pattern.starts_with("phantom.")) return work();
+    bool const is_in_block = from.transaction_status() != 'I';
+    fetch(from, is_in_block ? "SAVEPOINT phantomsql_describe" : "BEGIN");
+    std::string const undo = is_in_block ? "ROLLBACK TO phantomsql_describe; RELEASE phantomsql_describe" : "ROLLBACK";
+    try {
+        fetch(from,
+              "SELECT set_config('search_path', concat_ws(',', nullif(current_setting('search_path'), ''), 'phantom'), "
+              "true)");
+        work();
+    } catch (...) {
+        fetch(from, undo);
+        throw;
+    }
+    fetch(from, undo);
 }
 
-}  // namespace
-
-void commands::list(command_call const& call) {
-    listing const wanted = listing_for(call.name, pattern_in(call), call.wide);
-    result_output to(call.sh);
-    to.options.title = wanted.title;
-    call.sh.connection().run(wanted.query, to);
-}
-
-void commands::describe(command_call const& call) {
+void describe_relations(command_call const& call, std::string const& pattern) {
     shell& sh = call.sh;
-    std::string const pattern = pattern_in(call);
-    if (pattern.empty()) return list(call);
     auto const relations = fetch(sh.connection(), find_relations(pattern));
     if (relations.empty()) return sh.complain("Did not find any relation named \"" + bare_name(pattern) + "\".");
     for (auto const& row : relations) {
@@ -115,6 +118,28 @@ void commands::describe(command_call const& call) {
         bool const ended = notes.empty() && (sh.options.expanded || sh.options.tuples_only);
         if (sh.options.format == output_format::table) sh.results.write(for_terminal(notes) + (ended ? "" : "\n"));
     }
+}
+
+/// Double quotes stay: they keep the case of a name.
+std::string pattern_in(command_call const& call) {
+    std::string const text = call.text();
+    return text.substr(0, text.find_last_not_of("; ") + 1);
+}
+
+}  // namespace
+
+void commands::list(command_call const& call) {
+    listing const wanted = listing_for(call.name, pattern_in(call), call.wide);
+    result_output to(call.sh);
+    to.options.title = wanted.title;
+    with_named_schema(call.sh.connection(), pattern_in(call), [&] { call.sh.connection().run(wanted.query, to); });
+}
+
+void commands::describe(command_call const& call) {
+    shell& sh = call.sh;
+    std::string const pattern = pattern_in(call);
+    if (pattern.empty()) return list(call);
+    with_named_schema(sh.connection(), pattern, [&] { describe_relations(call, pattern); });
 }
 
 void commands::show_definition(command_call const& call) {

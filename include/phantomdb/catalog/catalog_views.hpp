@@ -16,7 +16,7 @@ inline constexpr system_view catalog_views[] = {
     {1262, "pg_database", "datfrozenxid xid = '0'; datminmxid xid = '0'"},
     {2606, "pg_constraint", "conpfeqop _oid; conppeqop _oid; conffeqop _oid; confdelsetcols _int2; conexclop _oid"},
     {2616, "pg_opclass", "opcowner oid = 10; opcfamily oid = oid; opcintype oid = 0; opckeytype oid = 0"},
-    {2618, "pg_rewrite", "ev_qual text; ev_action text"},
+    {2618, "pg_rewrite", "ev_qual text = '<>'; ev_action text = phantom_view_tree(ev_class)"},
 
     // ---- views ----
     {2612, "pg_language", R"(oid oid = id; lanname = word; lanowner oid = 10; lanispl bool = id > 14; lanpltrusted bool = id >= 14;
@@ -65,6 +65,8 @@ inline constexpr system_view catalog_views[] = {
     {12213, "pg_stat_archiver", R"(archived_count int8 = a.copies; last_archived_wal text = a.file; last_archived_time timestamptz = a.copied;
         failed_count int8 = a.failures; last_failed_wal text; last_failed_time timestamptz = a.failed; stats_reset timestamptz = w.stats_reset)",
         "phantom.archive a, pg_stat_wal w"},
+    {12244, "pg_stat_gssapi", "pid int4 = a.pid; gss_authenticated bool = false; principal text; encrypted bool = false",
+        "pg_stat_activity a where a.client_port is not null"},
     {12214, "pg_stat_database_conflicts", R"(datid oid = d.oid; datname = d.datname; confl_tablespace int8 = 0; confl_lock int8 = 0;
         confl_snapshot int8 = 0; confl_bufferpin int8 = 0; confl_deadlock int8 = 0)", "pg_database d"},
 };

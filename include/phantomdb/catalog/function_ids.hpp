@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 namespace phantomdb::sql {
@@ -20,8 +21,23 @@ constexpr schema::object_id object_id_of(aggregate_id id) {
     return first_function_id + static_cast<schema::object_id>(function_table.size()) +
            static_cast<schema::object_id>(id);
 }
+/// A function that the binder replaces by something else, so that it has no `function_id`.
+struct binder_function {
+    function_signature signature;
+    char const* kind = "f";  ///< `pg_proc.prokind`
+};
+inline constexpr schema::object_id first_binder_function_id = 9100;
+/// It is set before `main` in programs with SQL.
+inline std::span<binder_function const> (*linked_binder_functions)() = nullptr;
+/// Returns them in the order of their object IDs.
+inline std::span<binder_function const> binder_functions() {
+    return linked_binder_functions != nullptr ? linked_binder_functions() : std::span<binder_function const>();
+}
+
 /// The function, operator or aggregate with this id; null where there is none.
-constexpr function_signature const* signature_with_id(schema::object_id id) {
+inline function_signature const* signature_with_id(schema::object_id id) {
+    if (id >= first_binder_function_id && id - first_binder_function_id < binder_functions().size())
+        return &binder_functions()[id - first_binder_function_id].signature;
     if (id < first_function_id) return nullptr;
     std::size_t const at = id - first_function_id, functions = function_table.size();
     if (at < functions) return &function_table[at];

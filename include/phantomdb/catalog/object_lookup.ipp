@@ -113,6 +113,10 @@ std::vector<routine> routines_called(std::vector<std::string> const& parts, bool
         if (signature_of(id).is_operator() == operators) found.push_back({object_id_of(id), &signature_of(id)});
     }
     if (operators) return found;
+    for (schema::object_id id = first_binder_function_id; binder_function const& function : binder_functions()) {
+        if (function.signature.name == name) found.push_back({id, &function.signature});
+        ++id;
+    }
     for (aggregate_id id : packed_aggregates_named(name)) found.push_back({object_id_of(id), &signature_of(id)});
     for (aggregate_id id : query::detail::aggregates_named(name)) {
         found.push_back({object_id_of(id), &signature_of(id)});

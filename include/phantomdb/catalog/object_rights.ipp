@@ -99,7 +99,14 @@ bool owns(schema::catalog const& catalog, object_id who, guarded_object const& o
 
 right_set rights_on(schema::catalog const& catalog, object_id who, guarded_object const& object) {
     if (is_superuser(catalog, who)) return all_rights_of(object.letter());
-    return rights_in(catalog, who, object.privileges, object.database_owner);
+    right_set const granted = rights_in(catalog, who, object.privileges, object.database_owner);
+    char const kind = object.letter();
+    if (granted == all_rights_of(kind) || (kind != 'r' && kind != 'S' && kind != 'n')) return granted;
+    right_set implied = 0;
+    if (acts_for(catalog, who, read_all_data_role)) implied |= kind == 'n' ? rights::usage : rights::select;
+    if (acts_for(catalog, who, write_all_data_role) && (kind == 'n' || object.id >= schema::first_user_id))
+        implied |= kind == 'n' ? rights::usage : rights::insert | rights::update | rights::erase;
+    return granted | (implied & all_rights_of(kind));
 }
 
 right_set grantable_on(schema::catalog const& catalog, object_id who, guarded_object const& object) {

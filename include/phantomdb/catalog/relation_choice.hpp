@@ -30,6 +30,8 @@ public:
         }
     }
 
+    void add(schema::object_id relation) { ids_.insert(relation); }
+
     /// Visits the chosen tables, views or sequences, or all objects of any other kind, in the order of their IDs.
     template <class Descriptor, class Visit>
     void each(schema::catalog const& catalog, Visit const& visit) const {

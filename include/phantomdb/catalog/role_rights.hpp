@@ -14,10 +14,14 @@ struct predefined_role {
     std::string_view name;
 };
 inline constexpr schema::object_id monitor_role = 3373, read_all_settings_role = 3374, read_all_stats_role = 3375;
+inline constexpr schema::object_id signal_backend_role = 4200, read_all_data_role = 6181, write_all_data_role = 6182;
 /// These roles are not stored, and so cannot be changed.
-inline constexpr predefined_role monitoring_roles[] = {{monitor_role, "pg_monitor"},
+inline constexpr predefined_role predefined_roles[] = {{monitor_role, "pg_monitor"},
                                                        {read_all_settings_role, "pg_read_all_settings"},
-                                                       {read_all_stats_role, "pg_read_all_stats"}};
+                                                       {read_all_stats_role, "pg_read_all_stats"},
+                                                       {signal_backend_role, "pg_signal_backend"},
+                                                       {read_all_data_role, "pg_read_all_data"},
+                                                       {write_all_data_role, "pg_write_all_data"}};
 
 /// How far memberships reach: through all of them, or only through roles that inherit (INHERIT).
 enum class membership : std::uint8_t { any, inherited };

@@ -198,9 +198,9 @@ std::string trigger_definition(name_space const& names, schema::table_descriptor
     for (std::string const& argument : trigger.arguments)
         arguments += (arguments.empty() ? "" : ", ") + quote_text(argument);
     return text + " EXECUTE FUNCTION " +
-           (tsvector_trigger_name(trigger.routine).empty()
+           (built_in_trigger_name(trigger.routine).empty()
                 ? routine_name(names, *names.catalog->get<schema::routine_descriptor>(trigger.routine))
-                : std::string(tsvector_trigger_name(trigger.routine))) +
+                : std::string(built_in_trigger_name(trigger.routine))) +
            "(" + arguments + ")";
 }
 

@@ -96,6 +96,8 @@
     X(12202, "phantomdb_identity_columns", "attrelid oid, attnum int2, seqrelid oid", fill_identity_columns) \
     X(12206, "phantomdb_updatable_columns", "attrelid oid, attnum int2", fill_updatable_columns) \
     X(12207, "phantomdb_parameter_defaults", "routine oid, place int4, expression text", fill_parameter_defaults) \
+    X(12240, "pg_timezone_names", "name text, abbrev text, utc_offset interval, is_dst bool", fill_timezone_names) \
+    X(12241, "pg_timezone_abbrevs", "abbrev text, utc_offset interval, is_dst bool", fill_timezone_abbreviations) \
     X(12201, "phantomdb_log_files", "name text, size int8, modification timestamptz", fill_log_files)
 
 #define PHANTOMDB_PG_REPLICATION_TABLES(X) \

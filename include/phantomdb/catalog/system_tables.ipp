@@ -89,7 +89,7 @@ void add_system_tables(schema::catalog_edit& edit) {
     owners.name = "pg_database_owner";
     owners.can_login = false;
     edit.put(std::move(owners));
-    for (predefined_role const& predefined : monitoring_roles) {
+    for (predefined_role const& predefined : predefined_roles) {
         schema::role_descriptor role;
         role.id = predefined.id;
         role.name = predefined.name;

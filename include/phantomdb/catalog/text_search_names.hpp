@@ -1,6 +1,7 @@
 /// @file Declares how text search configurations and dictionaries are found by name, and how their names are shown.
 #pragma once
 
+#include <phantomdb/catalog/built_in_triggers.hpp>
 #include <phantomdb/catalog/name_space.hpp>
 
 #include <functional>
@@ -8,15 +9,6 @@
 #include <string_view>
 
 namespace phantomdb::sql {
-
-/// The ids of `tsvector_update_trigger` and `tsvector_update_trigger_column`. Triggers store them.
-inline constexpr schema::object_id tsvector_trigger_id = 3752, tsvector_column_trigger_id = 3753;
-
-/// Returns an empty string for other functions.
-constexpr std::string_view tsvector_trigger_name(schema::object_id function) {
-    if (function == tsvector_trigger_id) return "tsvector_update_trigger";
-    return function == tsvector_column_trigger_id ? "tsvector_update_trigger_column" : "";
-}
 
 /// `type` is `regconfig` or `regdictionary`. An empty `schema_name` means the search path. Throws `undefined_object`,
 /// `invalid_schema_name` or `insufficient_privilege`.

@@ -36,7 +36,7 @@ inline std::string_view text_search_function_name(schema::object_id id) {
         if (id == entry.init_id) return entry.init;
         if (id == entry.init_id + 1) return entry.lexize;
     }
-    return tsvector_trigger_name(id);
+    return built_in_trigger_name(id);
 }
 
 }  // namespace phantomdb::sql

@@ -63,6 +63,7 @@ inline constexpr value_function value_functions[] = {
     {"tsvectorin", 3610}, {"tsvectorout", 3611}, {"tsvectorsend", 3638}, {"tsvectorrecv", 3639},
     {"tsqueryin", 3612}, {"tsqueryout", 3613}, {"tsquerysend", 3640}, {"tsqueryrecv", 3641},
     {"regdictionaryin", 3771}, {"regdictionaryout", 3772}, {"regdictionaryrecv", 3773}, {"regdictionarysend", 3774},
+    {"xml_in", 2893}, {"xml_out", 2894}, {"xml_recv", 2898}, {"xml_send", 2899},
     {"tidin", 48}, {"tidout", 49}, {"xidin", 50}, {"xidout", 51}, {"cidin", 52},
     {"cidout", 53}, {"macaddr_in", 436}, {"macaddr_out", 437}, {"cash_in", 886}, {"cash_out", 887},
     {"inet_in", 910}, {"inet_out", 911}, {"cidr_in", 1267}, {"timetz_in", 1350}, {"timetz_out", 1351},

@@ -1,6 +1,6 @@
 /// @file Defines the built-in types that yield their names to users' types and tables.
 ///
-/// Earlier releases lacked `box`, `circle` and `tsquery`, so programs and the bodies of stored functions may use these
+/// Earlier releases lacked `box`, `circle`, `tsquery` and `xml`, so programs and stored functions may use these
 /// names for their own types. They are therefore found after the search path, as the types of extensions are.
 #pragma once
 
@@ -13,7 +13,7 @@ namespace phantomdb::sql {
 
 constexpr bool is_yielding_type(type_id type) {
     if (is_array(type)) type = element_of(type);
-    return type == type_id::box || type == type_id::circle || type == type_id::tsquery;
+    return type == type_id::box || type == type_id::circle || type == type_id::tsquery || type == type_id::xml;
 }
 
 /// Returns whether the plain name of this built-in type means a user's type.
@@ -43,7 +43,7 @@ inline std::optional<type_id> find_built_in_type(name_space const& names, std::s
 /// Returns whether a function came with these types. It must not make calls of users' functions ambiguous.
 inline bool is_yielding_function(function_signature const& function) {
     return is_yielding_type(function.result) || std::ranges::any_of(function.arguments, is_yielding_type) ||
-           function.name == "strip";
+           function.name == "strip" || function.name == "normalize" || function.name == "is_normalized";
 }
 
 }  // namespace phantomdb::sql

@@ -27,6 +27,8 @@ struct collation_library {
 /// Set before `main` in programs with SQL.
 inline collation_library const* linked_collations = nullptr;
 inline std::string (*linked_unaccent)(std::string_view text) = nullptr;
+/// Throws `invalid_parameter_value` unless `form` is NFC, NFD, NFKC or NFKD.
+inline std::string (*linked_normalize)(std::string_view text, std::string_view form) = nullptr;
 /// Returns the first and last character of each range that has a Unicode property, such as `Script=Greek`; none for an
 /// unknown property.
 inline std::vector<std::pair<char32_t, char32_t>> (*linked_unicode_property)(std::string_view name) = nullptr;

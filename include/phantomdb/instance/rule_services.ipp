@@ -65,6 +65,7 @@ public:
 
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
+                PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
 #undef X
             case function_id::read_time:
             case function_id::change_position:

@@ -575,6 +575,8 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.formats.extra_float_digits = std::stoi(now);
     } else if (key == "array_nulls") {
         active_.formats.refuses_array_nulls = now == "off";
+    } else if (key == "xmloption") {
+        active_.formats.requires_xml_documents = now == "document";
     } else if (key == "quote_all_identifiers") {
         active_.formats.quotes_all_identifiers = now == "on";
     } else if (key.starts_with("lc_")) {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/query/function_advisory_list.hpp>
+#include <phantomdb/query/function_information_list.hpp>
 #include <phantomdb/query/function_large_object_list.hpp>
 #include <phantomdb/query/function_saga_list.hpp>
 #include <phantomdb/query/function_slot_list.hpp>
@@ -69,6 +70,7 @@
     X(pg_has_role_user, "pg_has_role", (text, text, text), boolean, stable)                    \
     X(pg_has_role_oid, "pg_has_role", (oid, text), boolean, stable)                            \
     PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)                                                        \
+    PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)                                                 \
     PHANTOMDB_ADVISORY_FUNCTIONS(X)                                                            \
     X(pg_notify, "pg_notify", (text, text), void_, volatile_ | nonstrict)                      \
     X(pg_notification_queue_usage, "pg_notification_queue_usage", (), float8, volatile_)       \

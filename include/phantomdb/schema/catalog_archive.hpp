@@ -245,6 +245,9 @@ void serialize(Archive& a, schema::database_descriptor& d, unsigned version) {
         a & d.casts;
         for (auto& publication : d.replication.publications) a & publication.via_root;
     }
+    if (version >= 7) {
+        for (auto& cast : d.casts) a & cast.source_domain & cast.target_domain;
+    }
 }
 template <class Archive>
 void serialize(Archive& a, schema::default_privileges& d, unsigned) {
@@ -279,7 +282,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)
 BOOST_CLASS_VERSION(phantomdb::schema::schema_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 6)
+BOOST_CLASS_VERSION(phantomdb::schema::database_descriptor, 7)
 BOOST_CLASS_VERSION(phantomdb::schema::role_descriptor, 3)
 
 namespace phantomdb::schema {

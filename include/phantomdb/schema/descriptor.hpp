@@ -451,6 +451,12 @@ struct cast_descriptor {
     object_id routine = 0;  ///< It is 0 for WITH INOUT.
     char context = 'e';     ///< As in `pg_cast.castcontext`: explicit, assignment or implicit.
     std::string comment{};
+    /// As in PostgreSQL, queries ignore a cast that has a domain. Clients such as PostgREST read it from the catalog.
+    object_id source_domain = 0, target_domain = 0;
+
+    bool has_domain() const { return source_domain != 0 || target_domain != 0; }
+    object_id source_id() const { return source_domain != 0 ? source_domain : oid_of(source); }
+    object_id target_id() const { return target_domain != 0 ? target_domain : oid_of(target); }
 };
 inline constexpr object_id pg_cast_id = 2605;
 
@@ -488,6 +494,9 @@ struct database_descriptor {
     std::vector<cast_descriptor> casts{};
 
     unsigned archive_version() const {
+        for (cast_descriptor const& cast : casts) {
+            if (cast.has_domain()) return 7;
+        }
         for (publication_descriptor const& publication : replication.publications) {
             if (publication.via_root) return 6;
         }

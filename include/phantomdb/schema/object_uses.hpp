@@ -167,8 +167,9 @@ inline void add_own_uses(std::set<object_id>& uses, database_descriptor const& d
         if (extension.schema != pg_catalog_id) uses.insert(extension.schema);
     }
     for (auto const& cast : database.casts)
-        uses.insert({cast.routine, object_of_type(declared_type{cast.source}.used_type()),
-                     object_of_type(declared_type{cast.target}.used_type())});
+        uses.insert({cast.routine,
+                     object_of_type(declared_type{.type = cast.source, .domain = cast.source_domain}.used_type()),
+                     object_of_type(declared_type{.type = cast.target, .domain = cast.target_domain}.used_type())});
 }
 inline void add_own_uses(std::set<object_id>& uses, role_descriptor const& role) {
     for (auto const& one : role.member_of) uses.insert({one.role, one.grantor});

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/moments.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/replica_node.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -227,6 +228,7 @@ instance::shared_state::~shared_state() {
 
 bool instance::shared_state::reload() {
     if (!configuration.reload()) return false;
+    reloaded_at = monitor::moment_now();
     mvcc::try_tune(*shard, tuning_of(configuration));
     limit_memory(configuration);
     if (sagas) sagas->configure();

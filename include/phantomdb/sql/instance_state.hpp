@@ -103,8 +103,9 @@ struct instance::shared_state {
     /// Sessions that took part in typed transactions, for the next ones; by database and schema. They refer to this.
     std::mutex idle_mutex;
     std::multimap<std::string, std::unique_ptr<session>> idle_sessions;
-    std::mutex backup_mutex;     ///< held by the session that writes a backup
-    std::int64_t opened_at = 0;  ///< µs since 2000-01-01 UTC
+    std::mutex backup_mutex;                   ///< held by the session that writes a backup
+    std::int64_t opened_at = 0;                ///< µs since 2000-01-01 UTC
+    std::atomic<std::int64_t> reloaded_at{0};  ///< It is 0 until the configuration is read a second time.
     reader_barriers barriers{shard->changes()};
 
     /// Reads the configuration again, and tells the shard. Sessions take it over at their next transaction.

@@ -26,6 +26,8 @@ datum cast(datum value, sql_type from, sql_type to, arena& memory, format_settin
             text = value.i != 0 ? "true" : "false";
         } else if (from.id == type_id::inet && to.id != type_id::name) {
             text = inet_as_text(value.t, memory);
+        } else if (from.id == type_id::xml && to.id != type_id::name) {
+            text = value.t;  // Unlike output, a cast keeps the declaration as it was written.
         } else {
             text = memory.copy(to_text(from, value, settings));
         }

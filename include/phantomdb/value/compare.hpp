@@ -47,7 +47,7 @@ inline std::uint64_t hash_of(uuid const& id) {
 /// Whether values of the type have an order; json has none.
 constexpr bool is_comparable(type_id type) {
     if (is_array(type)) type = element_of(type);
-    return type != type_id::json && type != type_id::jsonpath && !is_geometric(type) && type != type_id::lquery &&
+    return !lacks_btree_order(type) && type != type_id::jsonpath && type != type_id::lquery &&
            type != type_id::ltxtquery && type != type_id::void_;
 }
 

@@ -37,7 +37,8 @@ struct format_settings {
     object_names const* names = nullptr;  ///< borrowed; null: references to objects are numbers
     bool refuses_array_nulls = false;     ///< `array_nulls` is off
     bool quotes_all_identifiers = false;
-    std::uint8_t localized = 0;  ///< the bits of `localized_text` that the session's locales would change
+    std::uint8_t localized = 0;           ///< the bits of `localized_text` that the session's locales would change
+    bool requires_xml_documents = false;  ///< `xmloption` is `document`.
 };
 
 }  // namespace phantomdb

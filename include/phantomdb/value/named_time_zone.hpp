@@ -12,4 +12,7 @@ namespace phantomdb {
 /// The database is read from `$TZDIR` or /usr/share/zoneinfo, each file once. Thread-safe.
 time_zone const* find_named_time_zone(std::string_view name);
 
+/// Returns the folder of the tz database.
+char const* time_zone_folder();
+
 }  // namespace phantomdb

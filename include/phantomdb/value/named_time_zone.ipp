@@ -305,8 +305,7 @@ std::optional<std::pair<std::filesystem::path, std::string>> find_zone_file(std:
         return std::isalnum(static_cast<unsigned char>(c)) || c == '/' || c == '_' || c == '-' || c == '+';
     };
     if (name.empty() || name.size() > 100 || !std::all_of(name.begin(), name.end(), fits)) return std::nullopt;
-    char const* chosen = std::getenv("TZDIR");
-    fs::path folder = chosen ? chosen : "/usr/share/zoneinfo";
+    fs::path folder = time_zone_folder();
     std::string spelled;
     while (!name.empty()) {
         auto part = name.substr(0, name.find('/'));
@@ -350,6 +349,11 @@ std::unique_ptr<time_zone> load_zone(std::string_view name) {
 }
 
 }  // namespace
+
+char const* time_zone_folder() {
+    char const* const chosen = std::getenv("TZDIR");
+    return chosen ? chosen : "/usr/share/zoneinfo";
+}
 
 time_zone const* find_named_time_zone(std::string_view name) {
     if (detail::is_word(name, "utc")) return &utc_time_zone();

@@ -17,6 +17,7 @@
 #include <phantomdb/value/packed/shape_forms.hpp>
 #include <phantomdb/value/packed/tsquery_forms.hpp>
 #include <phantomdb/value/packed/tsvector.hpp>
+#include <phantomdb/value/packed/xml_forms.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 
 namespace phantomdb {
@@ -50,6 +51,7 @@ forms const& forms_of(type_id type) {
         case type_id::point: return point_forms;
         case type_id::box:
         case type_id::circle: return shape_forms;
+        case type_id::xml: return xml_forms;
         default: PHANTOMDB_ASSERT(is_range(type) || is_multirange(type)); return range_forms;
     }
 }
@@ -92,6 +94,7 @@ datum parse_packed_text(sql_type type, std::string_view text, arena& memory, for
 datum parse_packed_binary(sql_type type, std::string_view bytes, arena& memory, format_settings const& settings) {
     if (is_user_range(type.id))
         return memory.copy(packed::receive_range_over(type.id, packed::subtype_in_catalog(type, settings), bytes));
+    if (type.id == type_id::xml) return parse_packed_text(type, packed::decode_xml(bytes), memory, settings);
     if (auto const receive = packed::forms_of(type.id).receive)
         return packed::datum_of_bytes(type, receive(type.id, bytes), memory);
     if (std::ssize(bytes) != facts(type.id).size) detail::throw_bad_binary();

@@ -6,6 +6,7 @@
 #include <phantomdb/value/object_names.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -37,6 +38,8 @@ private:
         if (is_string(type) || type == type_id::json || type == type_id::jsonb || type == type_id::jsonpath ||
             type == type_id::enumeration) {
             out += encodes_ ? encoding_.encode(bytes) : encoding_.decode(bytes);
+        } else if (type == type_id::xml && std::ranges::any_of(bytes, [](char c) { return (c & 0x80) != 0; })) {
+            throw error(errc::feature_not_supported, "the binary format of xml is supported only in UTF8");
         } else if (is_array(type)) {
             // Behind the number of dimensions: flags, the element type, and two words a dimension.
             for (auto words = 2 + 2 * std::uint64_t{pass_word(out, bytes)}; words > 0; --words) pass_word(out, bytes);

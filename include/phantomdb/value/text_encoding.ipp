@@ -2,6 +2,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/value/code_page.hpp>
+#include <phantomdb/value/encoding_numbers.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 #include <phantomdb/value/utf8.hpp>
 
@@ -132,6 +133,18 @@ std::string text_encoding::encode(std::string_view utf8, std::optional<char> sub
         else no_equivalent(character, "UTF8", name_);
     }
     return made;
+}
+
+std::int64_t number_of_encoding(std::string_view written) {
+    std::string wanted = plain(written);
+    if (wanted == "unicode") wanted = "utf8";
+    for (auto const& known : known_encodings) {
+        if (known.aliases.find(" " + wanted + " ") != std::string_view::npos) wanted = plain(known.name);
+    }
+    for (std::int64_t number = 0; number < std::ssize(numbered_encodings); ++number) {
+        if (plain(numbered_encodings[number].name) == wanted) return number;
+    }
+    return -1;
 }
 
 std::optional<named_encoding> find_encoding(std::string_view written) {

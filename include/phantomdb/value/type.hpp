@@ -90,9 +90,10 @@ enum class type_id : std::uint8_t {
     box,
     circle,
     regdictionary,  ///< It is an object reference, and not packed.
+    xml,
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::regdictionary) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::xml) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -209,6 +210,7 @@ inline constexpr type_facts type_table[type_count] = {
     {"box", "box", 603, 1020, 32, 'G', physical::text, 0},
     {"circle", "circle", 718, 719, 24, 'G', physical::text, 0},
     {"regdictionary", "regdictionary", 3769, 3770, 4, 'N', physical::integer, 4},
+    {"xml", "xml", 142, 143, -1, 'U', physical::text, 0},
 };
 
 namespace detail {
@@ -300,8 +302,12 @@ constexpr std::uint32_t oid_of(sql_type type) {
     return static_cast<std::uint32_t>(type.modifier) + (is_array(type.id) ? 1 : 0);
 }
 /// Whether all that is done with values of the type is behind packed.hpp.
-constexpr bool is_packed(type_id id) { return id >= type_id::int4range && id <= type_id::circle; }
+constexpr bool is_packed(type_id id) {
+    return (id >= type_id::int4range && id <= type_id::circle) || id == type_id::xml;
+}
 constexpr bool is_geometric(type_id id) { return id == type_id::point || id == type_id::box || id == type_id::circle; }
+/// Whether the type cannot be a key, or a column of a set operation that compares rows.
+constexpr bool lacks_btree_order(type_id id) { return id == type_id::json || id == type_id::xml || is_geometric(id); }
 constexpr bool is_range(type_id id) {
     return (id >= type_id::int4range && id <= type_id::tstzrange) || id == type_id::user_range;
 }

@@ -169,6 +169,8 @@ std::string statement_writer::constant(type_id type) {
         case type_id::lquery: return quoted({"*", "!a|b%@*{,2}.*{65535}"});
         case type_id::ltxtquery: return quoted({"a", "!(a | b%) & É@*"});
         case type_id::hstore: return quoted({"", "a=>1, b=>NULL", "é=>\"\""});
+        case type_id::xml:
+            return quoted({"", "<a b=\"&#233;\">é<![CDATA[<]]></a>", "<?xml version=\"1.1\"?><!--x-->y"});
         case type_id::jsonpath:
             return quoted({"$", "strict $.**", "$[last - 1 to 2147483647]", "$.* ? (@ > $a).keyvalue()", "$[*].a / 0"});
         default: return "'0'::" + std::string(facts(type).name);

@@ -113,7 +113,8 @@ struct fragment_request {
         archive & code & parameters & bounds & rows_to_read & zone & transaction_timestamp & statement_timestamp &
             timing;
         archive & formats.now & formats.extra_float_digits & formats.bytea_output & formats.order & formats.dates &
-            formats.intervals & formats.refuses_array_nulls & formats.quotes_all_identifiers & formats.localized;
+            formats.intervals & formats.refuses_array_nulls & formats.quotes_all_identifiers & formats.localized &
+            formats.requires_xml_documents;
     }
 };
 

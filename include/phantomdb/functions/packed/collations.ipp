@@ -95,6 +95,14 @@ void add_collations(registry& all) {
     all.add("phantom.with_key", {any_element, text}, records, [](call in) { return value_with_key(in); });
     all.add<registry::nonstrict>("phantom.without_key", {records, any_element}, any_element,
                                  [](call in) { return value_without_key(in); });
+    // `apply_collations` replaces a call whose argument has another collation than that of its type.
+    all.add<registry::stable | registry::nonstrict>("pg_collation_for", {any_type}, text, [](call in) {
+        type_id const type = in.arguments.type(0).id, element = is_array(type) ? element_of(type) : type;
+        if (!is_string(element))
+            throw error(errc::datatype_mismatch,
+                        "collations are not supported by type " + std::string(facts(type).name));
+        return in_quotes(element == type_id::name ? "C" : "default");
+    });
     all.add("phantom.lower_elements", {texts, text}, texts, [](call in) { return lowercase_elements(in); });
     all.add("phantom.title_case", {text, text}, text, [](call in) { return title_case_in_locale(in); });
     for (type_id const type : {text, texts, type_id::citext, array_of(type_id::citext)})

@@ -43,7 +43,9 @@ registry const& registered() {
         for (auto add : {add_ranges, add_network, add_bits, add_quantities, add_json_path, add_points, add_tsvector,
                          add_row_version, add_ordinary, add_operator_names, add_documents, add_collations, add_shapes})
             add(*all);
-        for (auto add : {add_tsquery, add_text_analysis, add_text_inspection, add_strings, add_hashes}) add(*all);
+        for (auto add : {add_tsquery, add_text_analysis, add_text_inspection, add_strings, add_hashes, add_xml,
+                         add_sizes, add_encodings})
+            add(*all);
         all->adds_extensions = true;
         for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent, add_ltree}) add(*all);
         PHANTOMDB_ASSERT(first_function + all->functions.size() < first_aggregate);  // object ids are made of both

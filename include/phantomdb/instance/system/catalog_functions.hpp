@@ -16,6 +16,7 @@
 #include <phantomdb/schema/statistics_objects.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/value/array.hpp>
+#include <phantomdb/value/encoding_numbers.hpp>
 #include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -87,7 +88,7 @@ public:
                 std::string const comment = database ? database->comment : role ? role->comment : std::string();
                 return comment.empty() ? nullable_datum{} : made(comment);
             }
-            case function_id::pg_encoding_to_char: return made(integer(0) == 6 ? "UTF8" : "");
+            case function_id::pg_encoding_to_char: return made(encoding_with_number(integer(0)).name);
             case function_id::current_schemas: return schemas(integer(0) != 0);
             case function_id::pg_get_function_result:
             case function_id::pg_get_function_arguments:

@@ -330,6 +330,7 @@ private:
     node truth_test_node(ast e);
     node value_function(ast e);
     node collate_node(ast e);
+    node xml_node(ast e);
     node indirection_node(ast e);
     node subscript(ast e) { return subscript(expression(e)); }
     node subscript(node value);
@@ -569,6 +570,8 @@ private:
 
     // bind_ordered_set
     static bool is_ordered_set(std::string_view name);
+    bool calls_volatile_function(node e) const;
+    node hypothetical_set_call(ast e, std::string_view name, std::vector<node> operands);
     node ordered_set_call(ast e, std::string const& name, std::vector<node> const& direct);
 };
 

@@ -99,8 +99,7 @@ node binding::call(std::string_view name, std::vector<node> operands, std::int64
         no_such_function(name, operands, location, false);  // casts call it
     if (!found && operands.size() == 1 && explicit_call) {
         if (auto to = find_type(name); to && *to != type_id::void_) {
-            bool text_involved = (is_string(types[0]) || is_string(*to)) && !is_packed(types[0]) && !is_packed(*to);
-            if (types[0] == type_id::unknown || castable(types[0], *to) == cast_context::implicit || !text_involved) {
+            if (types[0] != type_id::record || !is_string(*to)) {
                 if (node made = coerce(operands[0], {*to}, coercion::explicit_); made != none) return made;
             }
         }
@@ -110,6 +109,9 @@ node binding::call(std::string_view name, std::vector<node> operands, std::int64
     if (found.id == function_id::pg_typeof && types[0] == type_id::unknown) {
         return add_literal({type_id::regtype}, datum{std::int64_t{facts(type_id::unknown).oid}}, location);
     }
+    if (name == "pg_collation_for" && types[0] == type_id::unknown &&
+        expr(operands[0]).kind == expression_kind::literal)
+        return inline_expression("null::text", {});
     bool const returns_its_model =
         signature.name.ends_with("_populate_record") || signature.name.ends_with("_populate_recordset");
     schema::object_id const domain = found.id == function_id::pg_typeof || returns_its_model

@@ -3,6 +3,7 @@
 
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
+#include <phantomdb/sql/bind/information_domains.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
 #include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/bind/types.hpp>
@@ -41,15 +42,16 @@ node binding::expression(ast e) {
         {"A_ArrayExpr", &binding::array_node},
         {"RowExpr", &binding::row_node},
         {"GroupingFunc", &binding::grouping_node},
+        {"XmlExpr", &binding::xml_node},
+        {"XmlSerialize", &binding::xml_node},
     };
     check_stack();
     auto found = parts.find(e.kind());
     if (found != parts.end()) return (this->*found->second)(e);
 
     if (e.is("SetToDefault")) throw at(error(errc::syntax_error, "DEFAULT is not allowed in this context"), e);
-    std::string_view what = e.is("XmlExpr") || e.is("XmlSerialize") ? "XML is not supported"
-                            : e.is("CurrentOfExpr")                 ? "WHERE CURRENT OF is not supported"
-                                                                    : "this kind of expression is not supported";
+    std::string_view what =
+        e.is("CurrentOfExpr") ? "WHERE CURRENT OF is not supported" : "this kind of expression is not supported";
     throw at(error(errc::feature_not_supported, std::string(what)), e);
 }
 
@@ -135,6 +137,20 @@ void binding::note_parameter_domain(node e, schema::object_id domain) {
 node binding::pseudo_cast(ast e) {
     ast_list const names = e["typeName"].list("names");
     std::string_view const name = names.back().text("sval");
+    if (names.size() == 2 && names.front().text("sval") == "information_schema" && !e["typeName"].has("typmods")) {
+        // The views of that schema have the base types of its domains, too.
+        auto const* const domain = std::ranges::find(information_domains, name, &information_domain::name);
+        if (domain == std::end(information_domains) || (e["typeName"].has("arrayBounds") && !domain->check.empty()))
+            return none;
+        sql_type const base{e["typeName"].has("arrayBounds") ? array_of(domain->base.id) : domain->base.id,
+                            domain->base.modifier};
+        node const value = must_coerce(expression(e["arg"]), base, coercion::explicit_, e.location());
+        if (!domain->check.empty() && calls_volatile_function(value))
+            throw at(error(errc::feature_not_supported, "casting a volatile expression to information_schema." +
+                                                            std::string(name) + " is not supported"),
+                     e);
+        return domain->check.empty() ? value : inline_expression(domain->checked_value(), {value});
+    }
     if (name != "void" && name != "anyarray" && name != "anyelement" && name != "anynonarray") return none;
     if (e["typeName"].has("arrayBounds") || (names.size() > 1 && names.front().text("sval") != "pg_catalog"))
         return none;
@@ -278,7 +294,7 @@ node binding::extreme_node(ast e) {
         value = must_coerce(value, made.type, coercion::implicit);
         made.nullable = made.nullable && expr(value).nullable;
     }
-    if (type_id const held = made.type.id; held == type_id::json || is_geometric(held)) {
+    if (type_id const held = made.type.id; lacks_btree_order(held)) {
         throw at(error(errc::undefined_function,
                        "could not identify a comparison function for type " + std::string(facts(held).name)),
                  e);

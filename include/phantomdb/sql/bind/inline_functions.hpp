@@ -1,21 +1,27 @@
 /// @file Defines the functions about the catalog that are written in SQL. Private to the library.
 ///
-/// The binder puts the body in the place of the call, with the arguments for `arg1`, `arg2` and `arg3`. So they cost typed programs no
-/// compile time; but an argument is computed wherever the body names it, and pg_proc does not list them.
+/// The binder puts the body in the place of the call, with the arguments for `arg1` to `arg4`. So they cost typed programs no
+/// compile time; but an argument is computed wherever the body names it.
 #pragma once
 
 #include <phantomdb/sql/bind/keyword_query.hpp>
 
+#include <algorithm>
 #include <string_view>
 
 namespace phantomdb::sql {
 
 struct inline_function {
     std::string_view name;
-    std::string_view arguments[3];  ///< types
-    std::string_view result;        ///< a type; empty: it gives rows, and stands in FROM
-    std::string_view body;          ///< what follows SELECT
-    std::string_view element{};     ///< With this column name, the function returns the elements of its array as a set.
+    std::string_view arguments[4];  ///< types
+    std::string_view result;  ///< The body of a `record` has named columns. If empty, the result is a set of such rows.
+    std::string_view body;    ///< what follows SELECT
+    std::string_view element{};  ///< With this column name, the function returns the elements of its array as a set.
+
+    constexpr bool has_columns() const { return result.empty() || result == "record"; }
+    constexpr std::size_t argument_count() const {
+        return static_cast<std::size_t>(std::ranges::find(arguments, std::string_view()) - arguments);
+    }
 };
 
 // clang-format off
@@ -26,7 +32,7 @@ inline constexpr inline_function inline_functions[] = {
         _pg_acl_name(arg2) || case arg1 when 'c' then null when 'r' then '=arwdDxt/' when 's' then '=rwU/' when 'd' then '=CTc/' when 'f' then '=X/'
             when 'n' then '=UC/' when 'L' then '=rw/' when 'p' then '=sA/' when 't' then '=C/' else '=U/' end || _pg_acl_name(arg2)], null) end)"},
     {"_pg_acl_name", {"oid"}, "text", R"(case when pg_get_userbyid(arg1) ~ '^[A-Za-z0-9_]+$' then pg_get_userbyid(arg1)::text
-        else concat('"', replace(pg_get_userbyid(arg1), '"', '""'), '"') end)"},
+        else '"' || replace(pg_get_userbyid(arg1), '"', '""') || '"' end)"},
     {"_pg_acl_role", {"text"}, "oid", R"(case left(arg1, 1) when '' then 0::oid when '"' then to_regrole(arg1)::oid else to_regrole(quote_ident(arg1))::oid end)"},
     {"aclexplode", {"_text"}, "", R"sql(_pg_acl_role(part[3]) as grantor, _pg_acl_role(part[1]) as grantee, privilege_type,
         strpos(part[2], letter || '*') > 0 as is_grantable
@@ -34,6 +40,10 @@ inline constexpr inline_function inline_functions[] = {
         join (values ('a', 'INSERT'), ('r', 'SELECT'), ('w', 'UPDATE'), ('d', 'DELETE'), ('D', 'TRUNCATE'), ('x', 'REFERENCES'), ('t', 'TRIGGER'),
             ('X', 'EXECUTE'), ('U', 'USAGE'), ('C', 'CREATE'), ('T', 'TEMPORARY'), ('c', 'CONNECT')) r (letter, privilege_type)
         on strpos(part[2], letter) > 0)sql"},
+    {"makeaclitem", {"oid", "oid", "text", "bool"}, "text", R"(case arg1 when 0 then '' else _pg_acl_name(arg1) end || '=' || coalesce(
+        substr('arwdDxtXUCTTcsA', array_position('{INSERT,SELECT,UPDATE,DELETE,TRUNCATE,REFERENCES,TRIGGER,EXECUTE,USAGE,CREATE,TEMP,TEMPORARY,CONNECT,SET,ALTER SYSTEM}'::text[],
+            upper(arg3)), 1), phantom_raise('22023', 'unrecognized privilege type: "' || arg3 || '"'))
+        || case arg4 when true then '*/' when false then '/' end || _pg_acl_name(arg2))"},
     {"pg_options_to_table", {"_text"}, "",
         "split_part(item, '=', 1) as option_name, substr(item, nullif(strpos(item, '='), 0) + 1) as option_value from unnest(arg1) item"},
 
@@ -50,33 +60,11 @@ inline constexpr inline_function inline_functions[] = {
     {"_pg_truetypmod", {"record", "record"}, "int4", "case when (arg1).atttypid is null or (arg2).oid is null then null when (arg2).typtype = 'd' then (arg2).typtypmod else (arg1).atttypmod end"},
 
     // ---- objects ----
-    {"pg_describe_object", {"oid", "oid", "int4"}, "text", R"(case arg1::regclass::text
-        when 'pg_class' then coalesce((select concat('column ', attname, ' of ') from pg_attribute where attrelid = arg2 and attnum = arg3), '') ||
-            (select case relkind when 'r' then 'table ' when 'p' then 'table ' when 'I' then 'index ' when 'm' then 'materialized view '
-                when 'v' then 'view ' when 'i' then 'index ' when 'S' then 'sequence '
-                else 'composite type ' end from pg_class where oid = arg2) || arg2::regclass::text
-        when 'pg_type' then 'type ' || nullif(format_type(arg2, null), repeat('?', 3))
-        when 'pg_proc' then 'function ' || arg2::regprocedure::text
-        when 'pg_operator' then 'operator ' || arg2::regoperator::text
-        when 'pg_ts_config' then 'text search configuration ' || arg2::regconfig::text
-        when 'pg_ts_dict' then 'text search dictionary ' || arg2::regdictionary::text
-        when 'pg_namespace' then (select concat('schema ', nspname) from pg_namespace where oid = arg2)
-        when 'pg_authid' then (select concat('role ', rolname) from pg_roles where oid = arg2)
-        when 'pg_database' then (select concat('database ', datname) from pg_database where oid = arg2)
-        when 'pg_extension' then (select concat('extension ', extname) from pg_extension where oid = arg2)
-        when 'pg_collation' then (select 'collation ' || quote_ident(collname) from pg_collation where oid = arg2)
-        when 'pg_statistic_ext' then (select 'statistics object ' || quote_ident(stxname) from pg_statistic_ext where oid = arg2)
-        when 'pg_constraint' then (select concat('constraint ', conname, ' on table ' || nullif(conrelid, 0)::regclass::text) from pg_constraint where oid = arg2)
-        when 'pg_trigger' then (select concat('trigger ', tgname, ' on table ', tgrelid::regclass::text) from pg_trigger where oid = arg2)
-        when 'pg_policy' then (select concat('policy ', polname, ' on table ', polrelid::regclass::text) from pg_policy where oid = arg2)
-        when 'pg_rewrite' then (select concat('rule ', rulename, ' on view ', ev_class::regclass::text) from pg_rewrite where oid = arg2)
-        when 'pg_attrdef' then (select concat('default value for column ', attname, ' of table ', adrelid::regclass::text)
-            from pg_attrdef d join pg_attribute on attrelid = adrelid and attnum = adnum where d.oid = arg2) end)"},
     {"oidvectortypes", {"oidvector"}, "text", R"(case when arg1 is not null then
         array_to_string(array(select format_type(t, null) from unnest(arg1) with ordinality u (t, n) order by n), ', ') end)"},
     {"pg_get_function_arg_default", {"oid", "int4"}, "text", "(select expression from phantomdb_parameter_defaults where routine = arg1 and place = arg2)"},
     {"pg_get_viewdef", {"oid", "int4"}, "text", "pg_get_viewdef(arg1, arg2 is not null or null)"},
-    {"pg_relation_filenode", {"regclass"}, "oid", "(select relfilenode from pg_class where oid = arg1 and relkind in ('r', 'i', 'S'))"},
+    {"pg_relation_filenode", {"regclass"}, "oid", "(select relfilenode from pg_class where oid = arg1 and relkind in ('r', 'm', 'i', 'S'))"},
     // The bits: 4 UPDATE, 8 INSERT, 16 DELETE.
     {"pg_relation_is_updatable", {"regclass", "bool"}, "int4", R"(case when arg1::oid in (select oid from pg_class where relkind in ('r', 'p')) then 28
         else (select case count(*) when 0 then 0 when 1 then 16 else 28 end from phantomdb_updatable_columns where attrelid = arg1) end
@@ -84,11 +72,27 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_column_is_updatable", {"regclass", "int2", "bool"}, "bool", R"(arg2 > 0 and (arg1::oid in (select oid from pg_class where relkind in ('r', 'p'))
         or exists (select from phantomdb_updatable_columns where attrelid = arg1 and attnum = arg2)
         or (select coalesce(bit_or(tgtype & 24), 0) = 24 from pg_trigger where tgrelid = arg1 and tgtype & 64 = 64 and arg3)))"},
-    {"pg_index_column_has_property", {"regclass", "int4", "text"}, "bool", R"((select relam <> 405 and case lower(arg3) when 'orderable' then true
-        when 'asc' then indoption[arg2 - 1] & 1 = 0 when 'desc' then indoption[arg2 - 1] & 1 = 1 when 'nulls_first' then indoption[arg2 - 1] & 2 = 2
-        when 'nulls_last' then indoption[arg2 - 1] & 2 = 0 when 'distance_orderable' then false when 'returnable' then false
-        when 'search_array' then true when 'search_nulls' then false end
-        from pg_index join pg_class on oid = indexrelid where oid = arg1 and arg2 between 1 and indnkeyatts))"},
+    {"pg_indexam_has_property", {"oid", "text"}, "bool", R"((select case lower(arg2) when 'can_order' then is_ordered when 'can_unique' then is_ordered
+        when 'can_multi_col' then amname not in ('hash', 'spgist') when 'can_exclude' then is_ordered or amname in ('hash', 'gist', 'spgist')
+        when 'can_include' then is_ordered or amname in ('gist', 'spgist') end
+        from (select amname, amname in ('btree', 'lsm', 'hybrid') as is_ordered from pg_am where oid = arg1 and amtype = 'i') a))"},
+    {"pg_index_has_property", {"regclass", "text"}, "bool", R"((select case lower(arg2) when 'clusterable' then amname in ('btree', 'lsm', 'hybrid', 'gist')
+        when 'index_scan' then amname not in ('gin', 'brin', 'bloom') when 'bitmap_scan' then true
+        when 'backward_scan' then amname in ('btree', 'lsm', 'hybrid', 'hash') end
+        from pg_class c join pg_am a on a.oid = relam where c.oid = arg1 and relkind in ('i', 'I')))"},
+    {"pg_index_column_has_property", {"regclass", "int4", "text"}, "bool", R"((select case when arg2 > indnkeyatts then
+        case lower(arg3) when 'orderable' then false when 'distance_orderable' then false when 'returnable' then is_ordered end
+        else case lower(arg3) when 'orderable' then is_ordered when 'returnable' then is_ordered when 'search_array' then is_ordered
+        when 'search_nulls' then is_ordered when 'distance_orderable' then false
+        when 'asc' then is_ordered and flags & 1 = 0 when 'desc' then is_ordered and flags & 1 = 1
+        when 'nulls_first' then is_ordered and flags & 2 = 2 when 'nulls_last' then is_ordered and flags & 2 = 0 end end
+        from (select indnkeyatts, indoption[arg2 - 1] as flags, pg_indexam_has_property(relam, 'can_order') as is_ordered
+        from pg_index join pg_class on oid = indexrelid where oid = arg1 and arg2 between 1 and indnatts) i))"},
+    {"_pg_index_position", {"oid", "int2"}, "int4", "(select array_position(indkey::int2[], arg2) + 1 from pg_index where indexrelid = arg1)"},
+    {"pg_filenode_relation", {"oid", "oid"}, "regclass", "(select oid from pg_class where oid = arg2 and arg1 in (0, 1663) and relkind in ('r', 'm', 'i', 'S'))"},
+    {"pg_tablespace_databases", {"oid"}, "_oid", "array(select oid from pg_database where dattablespace = arg1)", "pg_tablespace_databases"},
+    {"pg_collation_actual_version", {"oid"}, "text", "phantom_collation_version((select colliculocale from pg_collation where oid = arg1))"},
+    {"pg_database_collation_actual_version", {"oid"}, "text", "phantom_collation_version((select daticulocale from pg_database where oid = arg1))"},
     {"pg_opfamily_is_visible", {"oid"}, "bool", "pg_opclass_is_visible(arg1)"},
     {"pg_size_pretty", {"numeric"}, "text", R"(case when abs(arg1) < 10240 then arg1::text || ' bytes'
         when abs(arg1) < 1e18 then pg_size_pretty(trunc(greatest(least(arg1, 1e18), -1e18))::int8)
@@ -97,7 +101,6 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_available_extension_versions", {}, "",
         "name, version, superuser, trusted, relocatable, schema, requires, comment from pg_available_extension_versions"},
     {"pg_get_keywords", {}, "", keyword_query},
-    {"pg_char_to_encoding", {"name"}, "int4", "case upper(arg1) in ('UTF8', 'UTF-8', 'UNICODE') when true then 6 when false then -1 end"},
     {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},
 
     // ---- advisory locks by two numbers; the constant keeps (0, 1) apart from the lock 1 ----
@@ -112,6 +115,14 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_try_advisory_lock_shared", {"int4", "int4"}, "bool", "pg_try_advisory_lock_shared(_pg_advisory_key(arg1, arg2))"},
     {"pg_try_advisory_xact_lock_shared", {"int4", "int4"}, "bool", "pg_try_advisory_xact_lock_shared(_pg_advisory_key(arg1, arg2))"},
     {"pg_advisory_unlock_shared", {"int4", "int4"}, "bool", "pg_advisory_unlock_shared(_pg_advisory_key(arg1, arg2))"},
+
+    // ---- the functions behind operators, which programs call where their query language has no such operator ----
+    {"jsonb_contains", {"jsonb", "jsonb"}, "bool", "arg1 @> arg2"},
+    {"jsonb_contained", {"jsonb", "jsonb"}, "bool", "arg1 <@ arg2"},
+    {"jsonb_delete", {"jsonb", "text"}, "jsonb", "arg1 - arg2"},
+    {"jsonb_delete", {"jsonb", "int4"}, "jsonb", "arg1 - arg2"},
+    {"jsonb_delete_path", {"jsonb", "_text"}, "jsonb", "arg1 #- arg2"},
+    {"ts_match_vq", {"tsvector", "tsquery"}, "bool", "arg1 @@ arg2"},
 
     // ---- delays ----
     {"pg_sleep_for", {"interval"}, "void", "pg_sleep(extract(epoch from statement_timestamp() + arg1) - extract(epoch from statement_timestamp()))"},
@@ -130,6 +141,41 @@ inline constexpr inline_function inline_functions[] = {
 
     // ---- kinds of objects that are not there: no id is that of one ----
     {"pg_conversion_is_visible", {"oid"}, "bool", "null"},
+    {"has_server_privilege", {"text", "text"}, "bool", R"(phantom_raise('42704', 'server "' || arg1 || '" does not exist'))"},
+    {"has_server_privilege", {"oid", "text"}, "bool", "has_language_privilege(0::oid, arg2)"},
+    {"has_server_privilege", {"name", "text", "text"}, "bool", "has_server_privilege(arg2, arg3)"},
+    {"has_server_privilege", {"name", "oid", "text"}, "bool", "has_server_privilege(arg2, arg3)"},
+    {"has_server_privilege", {"oid", "text", "text"}, "bool", "has_server_privilege(arg2, arg3)"},
+    {"has_server_privilege", {"oid", "oid", "text"}, "bool", "has_server_privilege(arg2, arg3)"},
+    {"has_foreign_data_wrapper_privilege", {"text", "text"}, "bool", R"(phantom_raise('42704', 'foreign-data wrapper "' || arg1 || '" does not exist'))"},
+    {"has_foreign_data_wrapper_privilege", {"oid", "text"}, "bool", "has_language_privilege(0::oid, arg2)"},
+    {"has_foreign_data_wrapper_privilege", {"name", "text", "text"}, "bool", "has_foreign_data_wrapper_privilege(arg2, arg3)"},
+    {"has_foreign_data_wrapper_privilege", {"name", "oid", "text"}, "bool", "has_foreign_data_wrapper_privilege(arg2, arg3)"},
+    {"has_foreign_data_wrapper_privilege", {"oid", "text", "text"}, "bool", "has_foreign_data_wrapper_privilege(arg2, arg3)"},
+    {"has_foreign_data_wrapper_privilege", {"oid", "oid", "text"}, "bool", "has_foreign_data_wrapper_privilege(arg2, arg3)"},
+
+    // ---- the server and the transaction ----
+    {"getpgusername", {}, "name", "current_user"},
+    {"pg_current_xact_id_if_assigned", {}, "xid8", "txid_current_if_assigned()::text"},
+    {"pg_control_system", {}, "record", R"(null::int4 as pg_control_version, null::int4 as catalog_version_no,
+        phantom_system_identifier() as system_identifier, null::timestamptz as pg_control_last_modified)"},
+    {"pg_timezone_names", {}, "", "* from pg_timezone_names"},
+    {"pg_timezone_abbrevs", {}, "", "* from pg_timezone_abbrevs"},
+    {"pg_show_all_settings", {}, "", "* from pg_settings"},
+    {"pg_lock_status", {}, "", "* from pg_locks"},
+    {"pg_get_replication_slots", {}, "", R"(slot_name, plugin, slot_type, datoid, temporary, active, active_pid, xmin, catalog_xmin, restart_lsn,
+        confirmed_flush_lsn, wal_status, safe_wal_size, two_phase from pg_replication_slots)"},
+    // There is no JIT compiler and no logging collector, and a deferrable transaction never waits.
+    {"pg_jit_available", {}, "bool", "false"},
+    {"pg_current_logfile", {}, "text", "null"},
+    {"pg_current_logfile", {"text"}, "text", R"(case when arg1 not in ('stderr', 'csvlog', 'jsonlog')
+        then phantom_raise('22023', 'log format "' || arg1 || '" is not supported') end)"},
+    {"pg_safe_snapshot_blocking_pids", {"int4"}, "_int4", "case when arg1 is not null then '{}'::int4[] end"},
+    // PostgreSQL fails in the same way with track_commit_timestamp off, and in a UTF8 database.
+    {"pg_xact_commit_timestamp", {"xid"}, "timestamptz", "case when arg1 is not null then phantom_raise('55000', 'could not get commit timestamp data') end"},
+    {"pg_xact_commit_timestamp_origin", {"xid"}, "record", "t as timestamp, t::text::oid as roident from pg_xact_commit_timestamp(arg1) t"},
+    {"pg_last_committed_xact", {}, "record", "t::text::xid as xid, t as timestamp, t::text::oid as roident from pg_xact_commit_timestamp('3') t"},
+    {"to_ascii", {"text"}, "text", "case when arg1 is not null then phantom_raise('0A000', 'encoding conversion from UTF8 to ASCII not supported') end"},
 
     // ---- partitions ----
     {"_pg_partition_path", {"regclass"}, "_regclass", R"(array(with recursive up (id, depth) as (
@@ -144,6 +190,8 @@ inline constexpr inline_function inline_functions[] = {
 
     // ---- statistics of tables; a counter of any other object is 0 ----
     {"_pg_counter", {"oid", "int8"}, "int8", "case when arg1 is not null then coalesce(arg2, 0) end"},
+    {"pg_stat_get_numscans", {"oid"}, "int8", R"(_pg_counter(arg1, coalesce((select seq_scan from pg_stat_all_tables where relid = arg1),
+        (select idx_scan from pg_stat_all_indexes where indexrelid = arg1))))"},
     {"pg_stat_get_live_tuples", {"oid"}, "int8", "_pg_counter(arg1, (select n_live_tup from pg_stat_all_tables where relid = arg1))"},
     {"pg_stat_get_dead_tuples", {"oid"}, "int8", "_pg_counter(arg1, (select n_dead_tup from pg_stat_all_tables where relid = arg1))"},
     {"pg_stat_get_tuples_inserted", {"oid"}, "int8", "_pg_counter(arg1, (select n_tup_ins from pg_stat_all_tables where relid = arg1))"},
@@ -173,6 +221,8 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_last_xact_replay_timestamp", {}, "timestamptz", "null"},
     {"pg_current_wal_lsn", {}, "pg_lsn", R"(coalesce(phantom.replication_lsn(),
         (select concat(to_hex(wal_bytes >> 32), '/', to_hex(wal_bytes & 4294967295))::pg_lsn from pg_stat_wal)))"},
+    {"pg_current_wal_flush_lsn", {}, "pg_lsn", "pg_current_wal_lsn()"},
+    {"pg_current_wal_insert_lsn", {}, "pg_lsn", "pg_current_wal_lsn()"},
     {"pg_blocking_pids", {"int4"}, "_int4",
         "case when arg1 is not null then array(select distinct coalesce(blocking_pid, 0) from phantom.blocking where pid = arg1 order by 1) end"},
     {"pg_ls_waldir", {}, "", "* from phantomdb_log_files"},

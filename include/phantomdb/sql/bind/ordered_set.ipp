@@ -10,17 +10,19 @@ bool binding::is_ordered_set(std::string_view name) {
 }
 
 node binding::ordered_set_call(ast e, std::string const& name, std::vector<node> const& direct) {
-    if (is_window_function(name))
-        throw at(error(errc::feature_not_supported, "hypothetical-set aggregates are not supported"), e);
     ast_list const order = e.list("agg_order");
     std::size_t const set_calls = set_call_count();
     std::vector<node> all = direct;
     for (ast const key : order) all.push_back(expression(key["node"]));
     refuse_set_calls(set_calls, "aggregate function calls cannot contain set-returning function calls");
-    if (!is_ordered_set(name) || order.size() != 1 || direct.size() != (name == "mode" ? 0u : 1u))
+    bool const is_hypothetical =
+        name == "rank" || name == "dense_rank" || name == "percent_rank" || name == "cume_dist";
+    if (is_hypothetical ? order.size() != direct.size()
+                        : !is_ordered_set(name) || order.size() != 1 || direct.size() != (name == "mode" ? 0u : 1u))
         no_such_function(name, all, e.location(), false);
     if (e.has("over"))
         throw at(error(errc::feature_not_supported, "OVER is not supported for ordered-set aggregate " + name), e);
+    if (is_hypothetical) return hypothetical_set_call(e, name, all);
 
     auto const typed = [&](node operand, type_id wanted) {
         node const result = coerce(operand, {wanted}, coercion::implicit);

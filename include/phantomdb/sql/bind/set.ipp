@@ -44,7 +44,7 @@ bound_rows binding::set_operation(ast statement, bool outermost) {
     made.right = right.relation;
     if (!made.all) {
         for (auto const& column : left.columns) {
-            if (type_id const held = column.type.id; held == type_id::json || is_geometric(held)) {
+            if (type_id const held = column.type.id; lacks_btree_order(held)) {
                 throw at(error(errc::undefined_function,
                                "could not identify an equality operator for type " + std::string(facts(held).name)),
                          column.position - 1);

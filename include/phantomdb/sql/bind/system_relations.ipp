@@ -1,35 +1,12 @@
-/// @file Implements what the system writes in SQL: its views (catalog/system_view.hpp), sequences as tables, and the functions of
-/// inline_functions.hpp.
+/// @file Binds the system views of catalog/system_view.hpp, and sequences as tables.
 #pragma once
 
 #include <phantomdb/catalog/system_view.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
-#include <phantomdb/sql/bind/inline_functions.hpp>
 
 #include <algorithm>
 
 namespace phantomdb::sql {
-
-namespace {
-
-inline_function const* find_inline_function(std::span<std::string_view const> names, std::size_t argument_count) {
-    auto const found = std::ranges::find(inline_functions, names.back(), &inline_function::name);
-    if (found == std::end(inline_functions)) return nullptr;
-    std::string_view const home = found->name.starts_with('_') ? "information_schema" : "pg_catalog";
-    if (names.size() > 1 && names[names.size() - 2] != home) return nullptr;
-    auto const count = std::ranges::count_if(found->arguments, [](std::string_view type) { return !type.empty(); });
-    return static_cast<std::size_t>(count) == argument_count ? found : nullptr;
-}
-
-/// The columns `arg1`, `arg2`, … which stand for expressions that are bound already.
-scope_item item_of_inline_arguments(std::vector<node> const& operands) {
-    scope_item item;
-    for (std::size_t i = 0; i < operands.size(); ++i)
-        item.columns.push_back({"arg" + std::to_string(i + 1), {}, operands[i]});
-    return item;
-}
-
-}  // namespace
 
 /// The view that stands for a sequence, or for a system table that SQL computes; null for any other relation.
 std::shared_ptr<schema::view_descriptor const> binding::view_in_place_of(schema::relation_reference found,
@@ -71,74 +48,6 @@ node binding::system_table_oid(scope& within, scope_item const* only, ast refere
     // The first column is null only where an outer join has made up the row.
     return inline_expression("case when arg1 is not null then " + std::to_string(found->stored_as) + "::oid end",
                              {refer(found->columns.front(), reference)});
-}
-
-node binding::inline_expression(std::string_view body, std::vector<node> const& operands) {
-    parsed_script const script = stored_scripts_.emplace_back(parse("SELECT " + with_system_schema(body)));
-    stored_text const entered(*this, script.text());
-    scope_entry frame(*this);
-    frame.inner.items.push_back(item_of_inline_arguments(operands));
-    return expression(script.statements().front().node.list("targetList").front()["val"]);
-}
-
-std::vector<node> binding::inline_arguments(inline_function const& function, std::vector<node> const& operands, ast e) {
-    std::vector<node> typed;
-    for (std::size_t i = 0; i < operands.size(); ++i) {
-        typed.push_back(coerce(operands[i], {system_column_type(function.arguments[i])}, coercion::implicit));
-        if (typed.back() == none) no_such_function(function.name, operands, e.location(), false);
-    }
-    return typed;
-}
-
-/// None where the call is of another function.
-node binding::inline_call(ast e, std::span<std::string_view const> names, std::vector<node> const& operands) {
-    auto const* const function = find_inline_function(names, operands.size());
-    if (!function || e.has("over") || e.has("agg_filter") || e.has("agg_order") || e.has("agg_distinct")) return none;
-    std::vector<type_id> types;
-    for (node operand : operands) types.push_back(type(operand));
-    if (query::resolve<function_id>(function->name, types)) return none;  // one of the same name is built in
-    if (function->result.empty()) {
-        throw at(error(errc::feature_not_supported,
-                       "function " + std::string(function->name) + " is supported in FROM only"),
-                 e);
-    }
-    node const result = must_coerce(inline_expression(function->body, inline_arguments(*function, operands, e)),
-                                    {system_column_type(function->result)}, coercion::explicit_);
-    if (function->element.empty()) return result;
-    node const element = call("unnest", {result}, e.location());
-    q_.columns[q_.sources[expr(element).source].columns.first].name = q_.add_text(function->element);
-    return element;
-}
-
-/// Nothing where the item is of another function.
-std::optional<binding::from_item> binding::from_inline_function(ast item) {
-    ast const e = item.list("functions").front().list("items").front();
-    if (!e.is("FuncCall") || item.list("functions").size() > 1 || item.has("coldeflist")) return std::nullopt;
-    auto const* const function = find_inline_function(e.names("funcname"), e.list("args").size());
-    if (!function || !function->result.empty()) return std::nullopt;
-
-    bool const before = std::exchange(scope_->lateral_active, true);
-    std::size_t const known = set_call_count();
-    std::vector<node> operands;
-    for (ast operand : e.list("args")) operands.push_back(expression(operand, clause::from_function));
-    refuse_set_calls(known, "set-returning functions must appear at top level of FROM");
-    scope_->lateral_active = before;
-    operands = inline_arguments(*function, operands, e);
-
-    std::string text = "SELECT " + with_system_schema(function->body);
-    if (item.flag("ordinality")) text = "SELECT *, row_number() OVER () AS ordinality FROM (" + text + ") f";
-    parsed_script const script = stored_scripts_.emplace_back(parse(text));
-    bound_rows rows;
-    {
-        stored_text const entered(*this, script.text());
-        scope_entry frame(*this);
-        frame.inner.items.push_back(item_of_inline_arguments(operands));
-        rows = query_of(script.statements().front().node);
-    }
-    from_item result = from_rows(rows, std::string(function->name));
-    result.lateral = uses_scope(rows.relation, scope_->number);
-    apply_alias(result.items[0], item["alias"], "table");
-    return result;
 }
 
 }  // namespace phantomdb::sql

@@ -98,6 +98,8 @@ std::string binding::figure_name(ast value) {
             }
             if (e.is("CollateClause")) return of(e["arg"], name);
             if (e.is("GroupingFunc")) return is("grouping");
+            if (e.is("XmlSerialize")) return is("xmlserialize");
+            if (e.is("XmlExpr") && e.text("op") == "IS_XMLPARSE") return is("xmlparse");
             if (e.is("SubLink")) {
                 std::string_view kind = e.text("subLinkType");
                 if (kind == "EXISTS_SUBLINK") return is("exists");
@@ -248,8 +250,8 @@ std::vector<target_order> binding::order_by(ast_list items, std::vector<target>&
 }
 
 void binding::check_sortable(node value, std::int64_t location) {
-    if (type(value) != type_id::json && type(value) != type_id::jsonpath && !is_geometric(type(value)) &&
-        type(value) != type_id::lquery && type(value) != type_id::ltxtquery)
+    if (!lacks_btree_order(type(value)) && type(value) != type_id::jsonpath && type(value) != type_id::lquery &&
+        type(value) != type_id::ltxtquery)
         return;
     throw at(error(errc::undefined_function, "could not identify an ordering operator for type " + shown_type(value))
                  .with_hint("Use an explicit ordering operator or modify the query."),
@@ -257,8 +259,8 @@ void binding::check_sortable(node value, std::int64_t location) {
 }
 
 void binding::check_groupable(node value, std::int64_t location) {
-    if (type(value) != type_id::json && type(value) != type_id::jsonpath && !is_geometric(type(value)) &&
-        type(value) != type_id::lquery && type(value) != type_id::ltxtquery)
+    if (!lacks_btree_order(type(value)) && type(value) != type_id::jsonpath && type(value) != type_id::lquery &&
+        type(value) != type_id::ltxtquery)
         return;
     throw at(error(errc::undefined_function, "could not identify an equality operator for type " + shown_type(value)),
              location);

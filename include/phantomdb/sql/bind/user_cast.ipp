@@ -14,7 +14,7 @@ std::optional<node> binding::user_cast(node e, sql_type to, coercion how) {
     auto const database = context_.names.catalog->database(context_.names.database);
     if (!database) return std::nullopt;
     auto const cast = std::ranges::find_if(database->casts, [&](schema::cast_descriptor const& entry) {
-        return oid_of(entry.source) == oid_of(from) && oid_of(entry.target) == oid_of(to);
+        return entry.source_id() == oid_of(from) && entry.target_id() == oid_of(to);
     });
     if (cast == database->casts.end()) return std::nullopt;
     if (how != coercion::explicit_ && cast->context != 'i' && (how == coercion::implicit || cast->context == 'e'))

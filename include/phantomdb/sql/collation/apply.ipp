@@ -13,6 +13,7 @@
 /// collation on in the call site.
 #pragma once
 
+#include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/functions/collation_key.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/sql/bind/call_site.hpp>
@@ -51,7 +52,8 @@ class collation_writer {
 public:
     collation_writer(bound_statement& statement, bind_context const& context, order const& of_database,
                      std::span<order const> written)
-        : statement_(statement),
+        : names_(context.names),
+          statement_(statement),
           q_(statement.query),
           default_(of_database),
           finder_(statement, context, written),
@@ -105,6 +107,15 @@ private:
         }
         order const& one = derived.collation && !derived.collation->is_default() ? *derived.collation : default_;
         return one.is_bytewise() || (one.deterministic && !for_order) ? nullptr : &one;
+    }
+
+    std::string visible_name(order const& collation) const {
+        for (auto const& [id, home] : names_.catalog->schemas()) {
+            if (std::ranges::count(home->collations, collation.id, &order::id) > 0 &&
+                std::ranges::count(names_.search_path, id) == 0)
+                return quote_name(home->name) + "." + quote_name(collation.name);
+        }
+        return quote_name(collation.name);
     }
 
     /// Records the collation of the next result column. A `record` variable takes it from there if the column is computed.
@@ -223,7 +234,12 @@ private:
         if (calls_routine(e.function)) return write_call_site(e, derived);
         std::string_view const name = signature_of(e.function).name;
         if (is_case_change(e.function)) return write_case_change(e, derived);
-        if (name == "[mode]" || name == "[percentile_disc]") {
+        if (name == "pg_collation_for" && derived.collation != nullptr && !derived.collation->is_default()) {
+            node const result = derived.how == derived_collation::strength::conflict
+                                    ? null_of(e.type)
+                                    : text_constant(visible_name(*derived.collation));
+            e = q_.expressions[result];
+        } else if (name == "[mode]" || name == "[percentile_disc]") {
             std::vector<node> operands = listed(e.arguments);
             operands.back() = text_constant(recipe(type_of(operands[0]), derived, true));
             e.arguments = q_.add_list(operands);
@@ -491,6 +507,7 @@ private:
         q_.relations[number] = r;
     }
 
+    name_space const& names_;
     bound_statement& statement_;
     query::query_builder& q_;
     order const& default_;

@@ -1,6 +1,7 @@
 /// @file Implements ALTER, DROP and COMMENT of functions and procedures, and how statements name them.
 #pragma once
 
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/schema/object_uses.hpp>
@@ -71,6 +72,32 @@ shared_routine named_routine(session_context& session, ast object, std::string_v
         }
     }
     throw error(errc::undefined_function, word + " " + shown + " does not exist");
+}
+
+/// Returns whether `object` names a built-in function. Their privileges are fixed, so this throws unless the statement
+/// grants what every role has already.
+bool is_redundant_grant(session_context& session, ast grant, ast object) {
+    name_space const names = session.names();
+    written_name const name = name_of(object.list("objname"));
+    if (!routines_named(names, name.schema, name.name).empty() || grant.text("objtype") == "OBJECT_PROCEDURE")
+        return false;
+    if (!name.schema.empty() && name.schema != "pg_catalog" && !is_of_extension(name.name)) return false;
+    std::string list;
+    for (ast argument : object.list("objargs"))
+        list.append(list.empty() ? "" : ",")
+            .append(declared_type_text(names, pl::declared_type_of(argument, {}, names)));
+    object_lookup const objects = lookup_of(session.core(), names);
+    std::string const qualified = "pg_catalog." + quote_name(name.name);
+    if (object.flag("args_unspecified") ? !objects.look_up(type_id::regproc, qualified)
+                                        : !objects.look_up(type_id::regprocedure, qualified + "(" + list + ")"))
+        return false;
+    bool const may_be_restricted = name.name.starts_with("pg_") || name.name.starts_with("phantom");
+    if (!grant.flag("is_grant") || grant.flag("grant_option") || may_be_restricted)
+        throw error(errc::feature_not_supported,
+                    "changing the privileges of built-in function " + name.name + " is not supported");
+    session.note(severity::notice, sqlstate{"00000"},
+                 "every role may execute built-in function " + name.name + ", skipping");
+    return true;
 }
 
 /// As the notice of IF EXISTS repeats it.
@@ -178,7 +205,7 @@ std::vector<guarded_object> granted_routines(session_context& session, ast grant
     };
     for (ast object : grant.list("objects")) {
         if (object.is("ObjectWithArgs")) {
-            add(*named_routine(session, object, type));
+            if (!is_redundant_grant(session, grant, object)) add(*named_routine(session, object, type));
             continue;
         }
         schema::object_id const home = schema_of_routines(session, object.text("sval"));

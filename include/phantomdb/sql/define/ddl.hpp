@@ -129,6 +129,7 @@ private:
     std::int16_t key_column(std::string_view name, ast constraint);
     void set_default(schema::column_descriptor& column, ast constraint);
     void check_generated(bound_statement const& insert) const;
+    void merge_equal_keys();
     void settle_expressions();
     void inherit_columns(schema::table_descriptor const& parent);
     void inherit_checks(schema::table_descriptor const& parent);
@@ -154,6 +155,12 @@ public:
 
 private:
     bool is_new_;
+    struct written_key {
+        schema::object_id id;
+        bool is_named;
+    };
+    std::vector<written_key>
+        written_keys_;  ///< The statement's PRIMARY KEY comes first, and then its UNIQUE constraints.
     std::vector<waiting_key> waiting_;
     std::vector<ast> exclusions_;  ///< Their expressions can be bound only when the table has all its columns.
     std::vector<std::size_t> new_generated_;      ///< ordinals of columns GENERATED … STORED

@@ -1,6 +1,7 @@
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/operator_text.hpp>
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/catalog/yielding_types.hpp>
 #include <phantomdb/functions/text_search/objects.hpp>
@@ -109,7 +110,8 @@ std::string dropping::description(dropped_object const& object) const {
         case object_kind::cast: {
             auto const cast =
                 std::ranges::find(now.database(object.id)->casts, id_of_part(object), &schema::cast_descriptor::id);
-            return "cast from " + format_type(names, cast->source) + " to " + format_type(names, cast->target);
+            return "cast from " + declared_type_text(names, {.type = cast->source, .domain = cast->source_domain}) +
+                   " to " + declared_type_text(names, {.type = cast->target, .domain = cast->target_domain});
         }
         case object_kind::extension: return "extension " + object.name;
         case object_kind::domain_check: return "constraint " + object.name;

@@ -140,7 +140,7 @@ private:
     /// Bytes serve equality, foreign keys and programs without ICU, so sort keys are kept only where asked for or needed.
     void choose_form(schema::index_key& key) const {
         type_id const type = schema::type_of_key(table_, key).id;
-        if (type == type_id::json || is_geometric(type)) {
+        if (lacks_btree_order(type)) {
             throw error(errc::undefined_object, "data type " + std::string(facts(type).name) +
                                                     " has no default operator class for access method \"" +
                                                     std::string(index_.method_name()) + "\"")

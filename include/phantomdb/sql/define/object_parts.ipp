@@ -161,7 +161,7 @@ void object_parts::add_parts(schema::database_descriptor const& database) {
         add({{object_kind::extension, database.id, extension.name}, {extension.schema}});
     for (auto const& cast : database.casts)
         add({{object_kind::cast, database.id, std::to_string(cast.id)},
-             {cast.routine, oid_of(cast.source), oid_of(cast.target)}});
+             {cast.routine, cast.source_id(), cast.target_id()}});
 }
 
 void object_parts::add_parts(schema::routine_descriptor const& routine) {

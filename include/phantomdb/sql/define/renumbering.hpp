@@ -133,7 +133,9 @@ private:
 
     void change(schema::collation_descriptor& collation) const { apply(collation.id); }
     void change(schema::extension_descriptor& extension) const { apply(extension.id, extension.schema); }
-    void change(schema::cast_descriptor& cast) const { apply(cast.id, cast.source, cast.target, cast.routine); }
+    void change(schema::cast_descriptor& cast) const {
+        apply(cast.id, cast.source, cast.target, cast.routine, cast.source_domain, cast.target_domain);
+    }
     void change(schema::schema_descriptor& place) const { apply(place.id, place.database, place.collations); }
 
     void change(schema::column_descriptor& column) const {

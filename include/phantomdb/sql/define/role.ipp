@@ -150,7 +150,7 @@ void grant_membership(session_context& session, membership_change const& what, a
     }
     for (ast one : members) {
         schema::role_descriptor member = *role_of(session, one);
-        if (std::ranges::count(monitoring_roles, member.id, &predefined_role::id) > 0)
+        if (std::ranges::count(predefined_roles, member.id, &predefined_role::id) > 0)
             throw error(errc::feature_not_supported, "role \"" + member.name + "\" cannot be a member of any role");
         if (belongs_to(session.edit().now(), what.role, member.id)) {
             throw error(errc::invalid_grant_operation,

@@ -132,8 +132,8 @@ schema::object_id trigger_function(session_context& session, written_name const&
             throw error(errc::invalid_object_definition, "function " + name.text() + " must return type trigger");
         return entry->id;
     }
-    for (schema::object_id const id : {tsvector_trigger_id, tsvector_column_trigger_id}) {
-        if (name.name == tsvector_trigger_name(id) && (name.schema.empty() || name.schema == "pg_catalog")) return id;
+    for (schema::object_id const id : built_in_trigger_ids) {
+        if (name.name == built_in_trigger_name(id) && (name.schema.empty() || name.schema == "pg_catalog")) return id;
     }
     throw error(errc::undefined_function, "function " + name.text() + "() does not exist");
 }

@@ -238,6 +238,7 @@ void session_core::end_transaction() {
     watch.show_transaction(0, 0);
     context_->finish();
     transaction_mark.clear();
+    has_shown_transaction_id = false;
     exported.clear();
     routines.end_transaction();
     took_number = false;

@@ -397,22 +397,31 @@ std::string run_constraints_set(session_core& session, ast node) {
         bool found = false;
         std::string name(named.text("relname"));
         std::string_view const place = named.text("schemaname");
-        for (auto const& [id, table] : session.catalog().tables()) {
-            auto home = session.catalog().schema(table->schema);
-            if (!home || home->database != session.database || (!place.empty() && home->name != place)) continue;
-            auto const set = [&, owner = table.get()](auto const& key) {
-                if (key.name != name) return;
-                found = true;
-                if (!key.deferrable && deferred)
-                    throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
-                set_constraint_timing(session, *owner, key, deferred);
-            };
-            for (auto const& key : table->foreign_keys) set(key);
-            for (auto const& trigger : table->triggers) {
-                if (trigger.constraint) set(trigger);
-            }
-            for (auto const& index : table->indexes) {
-                if (index.constraint) set(index);
+        std::vector<schema::object_id> homes = session.names().search_path;
+        if (!place.empty()) {
+            auto const* const home = session.names().find_schema(place);
+            if (home == nullptr)
+                throw error(errc::invalid_schema_name, "schema \"" + std::string(place) + "\" does not exist");
+            homes = {home->id};
+        }
+        // Only the first schema that has such a constraint counts.
+        for (auto home = homes.begin(); home != homes.end() && !found; ++home) {
+            for (auto const& [id, table] : session.catalog().tables()) {
+                if (table->schema != *home) continue;
+                auto const set = [&, owner = table.get()](auto const& key) {
+                    if (key.name != name) return;
+                    found = true;
+                    if (!key.deferrable && deferred)
+                        throw error(errc::wrong_object_type, "constraint \"" + name + "\" is not deferrable");
+                    set_constraint_timing(session, *owner, key, deferred);
+                };
+                for (auto const& key : table->foreign_keys) set(key);
+                for (auto const& trigger : table->triggers) {
+                    if (trigger.constraint) set(trigger);
+                }
+                for (auto const& index : table->indexes) {
+                    if (index.constraint) set(index);
+                }
             }
         }
         if (!found) throw error(errc::undefined_object, "constraint \"" + name + "\" does not exist");

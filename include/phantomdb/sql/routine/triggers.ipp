@@ -6,6 +6,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/column_references.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
+#include <phantomdb/sql/routine/redundant_updates.hpp>
 #include <phantomdb/sql/routine/transition_table.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/routine/tsvector_trigger.hpp>
@@ -54,6 +55,8 @@ struct trigger_firing {
 
     /// Returns false if the function returns NULL; else writes the row that it returns to `changed`, if there is one.
     bool run(exec::proposed_row const* changed = nullptr) const {
+        if (trigger.routine == redundant_update_trigger_id)
+            return changes_stored_row(table, trigger, event, before, after);
         if (is_tsvector_trigger(trigger)) {
             run_tsvector_trigger(session, table, trigger, changed);
             return true;

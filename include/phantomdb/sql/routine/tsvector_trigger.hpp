@@ -10,7 +10,7 @@
 namespace phantomdb::sql::pl {
 
 inline bool is_tsvector_trigger(schema::trigger_descriptor const& trigger) {
-    return !tsvector_trigger_name(trigger.routine).empty();
+    return trigger.routine == tsvector_trigger_id || trigger.routine == tsvector_column_trigger_id;
 }
 
 /// Whether the trigger is one of these, and an UPDATE of the columns `assigned` sets none of its text columns.

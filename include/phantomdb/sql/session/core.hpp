@@ -65,6 +65,7 @@ public:
     std::int64_t transaction_time = 0;
     std::vector<std::shared_ptr<exported_snapshot const>> exported;
     bool has_temporary_slots = false;
+    bool has_shown_transaction_id = false;  ///< The transaction has called `txid_current`.
 
     void begin(block_state as);
     /// Works in the transaction of a program until `detach`.

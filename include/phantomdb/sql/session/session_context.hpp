@@ -16,6 +16,8 @@
 
 namespace phantomdb::sql {
 
+class dependency_index;
+
 enum class block_state : std::uint8_t { idle, implicit, block, failed };
 
 /// Adds the transaction to a session's names: its modes, its schema changes, and its notices to the client. The
@@ -28,6 +30,7 @@ public:
     std::int32_t number = 0;
     std::function<std::int64_t()> clock;
     mvcc::interrupt cancel;
+    std::shared_ptr<dependency_index const> dependencies;  ///< It is null until the session reads `pg_depend` by a key.
 
     // ---- the transaction ----
 

@@ -126,6 +126,8 @@ public:
 
     // Of the running or last statement, for the log.
     std::int64_t statement_id() const { return statement_id_.load(std::memory_order_relaxed); }
+    /// Returns the text that the client sent. It is empty unless a statement is running.
+    std::string_view message() const { return run_.identity ? message_ : std::string_view(); }
     std::string_view trace_id() const { return trace_.trace_id(); }
     std::uint64_t rows() const { return run_.rows; }
 

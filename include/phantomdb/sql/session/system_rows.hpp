@@ -46,6 +46,16 @@ public:
     }
 
     relation_choice const& relations() const { return relations_; }
+    exec::system_key const* key() const { return key_; }
+    /// For a key that rows of any relation can have.
+    void visit_all() { relations_ = {}; }
+    /// For a key column that names another table than the one that makes the row: also visits the tables in `related`.
+    void follow_key(std::size_t column, std::vector<schema::object_id> schema::table_descriptor::* related) {
+        if (key_ == nullptr || key_->column != column) return;
+        relation_choice(relations_).each<schema::table_descriptor>(catalog, [&](schema::table_descriptor const& table) {
+            for (schema::object_id const id : table.*related) relations_.add(id);
+        });
+    }
     /// Returns false if the key of `pg_type` rules out a type and its array.
     bool may_want_type(schema::object_id id, schema::object_id array, std::string_view name) const {
         if (key_ == nullptr) return true;
@@ -58,8 +68,10 @@ public:
     std::function<bool(schema::object_id)> visibility() const {
         return [this](schema::object_id schema) { return is_visible(schema); };
     }
-    /// Whether a schema is of the session's database.
+    /// Whether a schema is of the session's database. Tools take any schema that PostgreSQL lacks for the user's, so
+    /// `phantom` counts only while it is in the search path.
     bool is_here(schema::object_id id) const {
+        if (id == schema::phantom_id) return is_visible(id);
         auto schema = catalog.schema(id);
         return schema && (schema->database == session.database || schema->database == 0);
     }

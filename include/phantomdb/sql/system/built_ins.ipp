@@ -2,12 +2,14 @@
 #pragma once
 
 #include <phantomdb/catalog/extension_list.hpp>
+#include <phantomdb/catalog/extension_types.hpp>
 #include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/information_sources.hpp>
 #include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/text_search.hpp>
+#include <phantomdb/sql/system/time_zones.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <chrono>
@@ -35,13 +37,20 @@ void fill_available_extensions(system_rows& rows) {
 }
 
 void fill_operators(system_rows& rows) {
-    for (std::size_t i = 0; i < function_table.size(); ++i) {
-        function_signature const& f = function_table[i];
-        if (!f.is_operator()) continue;
+    name_space const names = rows.session.names();
+    auto const is_absent = [&](type_id type) {
+        type_id const element = is_array(type) ? element_of(type) : type;
+        return is_extension_type(element) && schema_of_built_in_type(names, element) == 0;
+    };
+    for (schema::object_id id = first_function_id; id < object_id_of(first_packed_aggregate); ++id) {
+        function_signature const* const signature = signature_with_id(id);
+        if (signature == nullptr || !signature->is_operator()) continue;
+        function_signature const& f = *signature;
+        if (std::ranges::any_of(f.arguments, is_absent) || is_absent(f.result)) continue;
         bool const is_binary = f.argument_count == 2;
-        rows.add(object_id_of(static_cast<function_id>(i)), f.name, schema::pg_catalog_id, postgres_role,
-                 is_binary ? "b" : "l", false, f.name == "=", is_binary ? oid_of_declared(f.arguments[0]) : 0,
-                 oid_of_declared(f.arguments[is_binary ? 1 : 0]), oid_of_declared(f.result), 0, 0, 0, 0, 0);
+        rows.add(id, f.name, schema::pg_catalog_id, postgres_role, is_binary ? "b" : "l", false, f.name == "=",
+                 is_binary ? oid_of_declared(f.arguments[0]) : 0, oid_of_declared(f.arguments[is_binary ? 1 : 0]),
+                 oid_of_declared(f.result), 0, 0, 0, 0, 0);
     }
     add_operator_rows(rows);
 }
@@ -58,7 +67,7 @@ void fill_built_in_casts(system_rows& rows) {
         rows.add(++id, facts(from).oid, facts(to).oid, 0, letter, "f");
     }
     for (auto const& cast : rows.catalog.database(rows.session.database)->casts)
-        rows.add(cast.id, oid_of(cast.source), oid_of(cast.target), cast.routine, std::string(1, cast.context),
+        rows.add(cast.id, cast.source_id(), cast.target_id(), cast.routine, std::string(1, cast.context),
                  cast.routine != 0 ? "f" : "i");
 }
 

@@ -15,12 +15,15 @@
 #include <phantomdb/sql/shards/table_places.hpp>
 #include <phantomdb/sql/system/composite_types.hpp>
 #include <phantomdb/sql/system/dependencies.hpp>
+#include <phantomdb/sql/system/dependency_index.hpp>
+#include <phantomdb/sql/system/function_rows.hpp>
 #include <phantomdb/sql/system/indexes.hpp>
 #include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/packed_types.hpp>
 #include <phantomdb/sql/system/partitions.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/sql/system/policies.hpp>
+#include <phantomdb/sql/system/progress.hpp>
 #include <phantomdb/sql/system/routine_rows.hpp>
 #include <phantomdb/sql/system/session_tables.hpp>
 #include <phantomdb/sql/system/text_search.hpp>
@@ -279,6 +282,9 @@ std::string_view action_letter(schema::referential_action action) {
 }
 
 void fill_constraint(system_rows& rows) {
+    constexpr std::size_t confrelid = 11;
+    if (rows.key() != nullptr && rows.key()->value.i == 0 && rows.key()->column == confrelid) rows.visit_all();
+    rows.follow_key(confrelid, &schema::table_descriptor::referenced_by);
     add_trigger_constraints(rows);
     rows.each_table([&](schema::table_descriptor const& table) {
         for (auto const& index : table.indexes) {
@@ -322,6 +328,8 @@ void fill_constraint(system_rows& rows) {
 }
 
 void fill_inherits(system_rows& rows) {
+    constexpr std::size_t inhparent = 1;
+    rows.follow_key(inhparent, &schema::table_descriptor::children);
     rows.each_table([&](schema::table_descriptor const& table) {
         for (std::size_t i = 0; i < table.parents.size(); ++i) rows.add(table.id, table.parents[i], i + 1, false);
         for (auto const& index : table.indexes) {
@@ -344,6 +352,7 @@ void fill_attrdef(system_rows& rows) {
 }
 
 void fill_depend(system_rows& rows) {
+    if (rows.key() != nullptr) return dependency_index::of(rows.session, fill_depend).add_matches(rows);
     dependency_rows(rows).add_all();
     add_routine_dependencies(rows);
     add_operator_dependencies(rows);
@@ -516,48 +525,6 @@ void fill_statement_cache(system_rows& rows) {
     }
 }
 
-template <class Show>
-void each_work(system_rows& rows, std::initializer_list<maintenance_work::kind> kinds, Show const& show) {
-    std::lock_guard hold(rows.session.shared.sessions_mutex);
-    for (auto const& [number, one] : rows.session.shared.work) {
-        if (std::find(kinds.begin(), kinds.end(), one.what) == kinds.end()) continue;
-        auto const* database = rows.catalog.find_database(one.database);
-        show(number, database ? database->id : 0u, one);
-    }
-}
-
-/// A move to another engine is what PostgreSQL does with CLUSTER: a table written anew.
-void fill_progress_cluster(system_rows& rows) {
-    using kind = maintenance_work::kind;
-    each_work(rows, {kind::move, kind::vacuum_full},
-              [&](std::int32_t number, auto database, maintenance_work const& one) {
-                  bool const moves = one.what == kind::move, index = one.index != 0;
-                  rows.add(number, database, one.database, one.table,
-                           !moves  ? "VACUUM FULL"
-                           : index ? "ALTER INDEX SET ACCESS METHOD"
-                                   : "ALTER TABLE SET ACCESS METHOD",
-                           index ? "rebuilding index" : "writing new heap", one.index, one.done, one.done, one.total,
-                           one.done, one.indexes_done);
-              });
-}
-
-/// Counts keys where PostgreSQL counts blocks. Old versions go one by one as they are met, so there is no list of dead ones.
-void fill_progress_vacuum(system_rows& rows) {
-    each_work(
-        rows, {maintenance_work::kind::vacuum}, [&](std::int32_t number, auto database, maintenance_work const& one) {
-            rows.add(number, database, one.database, one.table, one.index != 0 ? "vacuuming indexes" : "vacuuming heap",
-                     one.total, one.done, one.done, one.indexes_done, 0, 0);
-        });
-}
-
-void fill_progress_create_index(system_rows& rows) {
-    each_work(rows, {maintenance_work::kind::create_index},
-              [&](std::int32_t number, auto database, maintenance_work const& one) {
-                  rows.add(number, database, one.database, one.table, one.index, "CREATE INDEX", "building index", 0, 0,
-                           0, 0, 0, one.total, one.done, 0, 0);
-              });
-}
-
 // ---- what shows the same in another order ----
 
 void fill_pg_tables(system_rows& rows) {
@@ -595,37 +562,6 @@ void fill_am(system_rows& rows) {
     for (access_method const& one : index_methods) {
         if (has_bloom || one.name != "bloom") rows.add(one.id, one.name, one.handler, "i");
     }
-}
-
-void fill_proc(system_rows& rows) {
-    for (value_function const& one : value_functions) {  // Npgsql tells arrays by the name of `typreceive`
-        if (!one.name.ends_with("recv")) continue;
-        rows.add(one.id, one.name, schema::pg_catalog_id, postgres_role, internal_language_id, 1.0, 0.0, 0, 0, "f",
-                 false, false, true, false, "s", "s", 0, 0, static_cast<std::uint32_t>(schema::pseudo_type::anyelement),
-                 make_array(type_id::oidvector, std::vector<std::uint32_t>()), nullptr, nullptr, nullptr, nullptr,
-                 nullptr, one.name);
-    }
-    auto add = [&](schema::object_id id, function_signature const& f, std::string_view kind) {
-        std::vector<std::uint32_t> arguments;
-        for (std::size_t a = 0; a < f.argument_count; ++a) arguments.push_back(oid_of_declared(f.arguments[a]));
-        static constexpr char const* volatilities[] = {"i", "s", "v"};
-        std::string_view name = f.name;
-        bool const own = name.starts_with("phantom.");
-        if (own) name.remove_prefix(std::string_view("phantom.").size());
-        rows.add(id, name, own ? schema::phantom_id : schema::pg_catalog_id, postgres_role, internal_language_id, 1.0,
-                 f.is_set_returning() ? 1000.0 : 0.0, 0, 0, kind, false, false, f.is_strict(), f.is_set_returning(),
-                 volatilities[static_cast<int>(f.changes())], "s", f.argument_count, 0, oid_of_declared(f.result),
-                 make_array(type_id::oidvector, arguments), nullptr, nullptr, nullptr, nullptr, nullptr, name, nullptr,
-                 nullptr, nullptr, nullptr);
-    };
-    add_routine_rows(rows);
-    for (std::size_t i = 0; i < function_table.size(); ++i) {
-        if (!function_table[i].is_operator()) add(object_id_of(static_cast<function_id>(i)), function_table[i], "f");
-    }
-    for (std::size_t i = 0; i < aggregate_table.size(); ++i) {
-        add(object_id_of(static_cast<aggregate_id>(i)), aggregate_table[i], "a");
-    }
-    each_packed_routine(add);
 }
 
 void fill_tablespace(system_rows& rows) {

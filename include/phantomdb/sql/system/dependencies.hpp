@@ -13,7 +13,6 @@
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/standard_body.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
-#include <phantomdb/sql/system/packed_types.hpp>
 
 #include <cstddef>
 #include <set>
@@ -84,22 +83,7 @@ private:
         }
     }
 
-    /// pg_dump writes every schema that PostgreSQL does not have, unless it is part of an extension that each database has. So the schema
-    /// phantom and all in it pass for parts of plpgsql.
     void add_extensions() {
-        constexpr schema::object_id table_of_functions = 1255;
-        auto const add_member = [&](address member) { add(member, {pg_extension_id, plpgsql_extension_id}, "e"); };
-        add_member({schema::pg_namespace_id, schema::phantom_id});
-        rows_.each_table([&](schema::table_descriptor const& table) {
-            if (table.schema == schema::phantom_id) add_member(relation_at(table.id));
-        });
-        for (std::size_t i = 0; i < function_table.size(); ++i) {
-            if (function_table[i].name.starts_with("phantom."))
-                add_member({table_of_functions, object_id_of(static_cast<function_id>(i))});
-        }
-        each_packed_routine([&](schema::object_id id, function_signature const& signature, char const*) {
-            if (signature.name.starts_with("phantom.")) add_member({table_of_functions, id});
-        });
         for (auto const& extension : extensions_) {
             if (extension.schema != schema::pg_catalog_id)
                 add({pg_extension_id, extension.id}, {schema::pg_namespace_id, extension.schema}, normal);

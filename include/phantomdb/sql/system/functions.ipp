@@ -16,6 +16,7 @@
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/shards/commands.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
+#include <phantomdb/sql/system/session_information.hpp>
 
 namespace phantomdb::sql {
 
@@ -105,6 +106,12 @@ public:
                 PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
 #undef X
                 return call_large_object_function(session_, which, arguments_, context_.memory);
+
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
+#undef X
+                return call_information_function(session_, which, arguments_, context_.memory);
+            case function_id::txid_current: session_.has_shown_transaction_id = true; return common_answer(which);
             case function_id::pg_postmaster_start_time: return number(session_.shared.opened_at);
             case function_id::pg_stat_reset:
             case function_id::pg_stat_reset_table:
@@ -238,7 +245,7 @@ private:
             throw error(errc::insufficient_privilege, ends ? "must be a superuser to terminate superuser process"
                                                            : "must be a superuser to cancel superuser query");
         }
-        if (acts_for(catalog_, session_.role, whose)) return;
+        if (acts_for(catalog_, session_.role, whose) || acts_for(catalog_, session_.role, signal_backend_role)) return;
         throw error(errc::insufficient_privilege,
                     std::string("must be a member of the role whose ") +
                         (ends ? "process is being terminated" : "query is being canceled") +

@@ -9,7 +9,8 @@
 
 namespace phantomdb::sql {
 
-/// The column has the type `oid` or `name`. Its value must lead a `relation_choice` to the relation that makes the row.
+/// The column has the type `oid` or `name`. Its value must lead a `relation_choice` to the relation that makes the row,
+/// unless the fill function of the table looks at the key itself.
 struct system_key_column {
     std::string_view table, column;
     double rows_per_key = 1;
@@ -20,17 +21,28 @@ inline constexpr system_key_column system_key_columns[] = {
     {"pg_attribute", "attrelid", 10},
     {"pg_class", "oid"},
     {"pg_class", "relname"},
+    {"pg_constraint", "confrelid", 3},
     {"pg_constraint", "conrelid", 2},
     {"pg_constraint", "oid"},
+    {"pg_depend", "objid", 2},
+    {"pg_depend", "refobjid", 5},
     {"pg_description", "objoid"},
     {"pg_index", "indexrelid"},
     {"pg_index", "indrelid", 2},
     {"pg_indexes", "indexname"},
     {"pg_indexes", "tablename", 2},
+    {"pg_inherits", "inhparent", 3},
     {"pg_inherits", "inhrelid"},
+    {"pg_partitioned_table", "partrelid"},
     {"pg_policy", "polrelid"},
     {"pg_rewrite", "ev_class"},
     {"pg_sequence", "seqrelid"},
+    {"pg_sequences", "sequencename"},
+    {"pg_stat_all_tables", "relid"},
+    {"pg_stat_all_tables", "relname"},
+    {"pg_stat_user_tables", "relid"},
+    {"pg_stat_user_tables", "relname"},
+    {"pg_statistic_ext", "stxrelid"},
     {"pg_tables", "tablename"},
     {"pg_trigger", "tgrelid"},
     {"pg_type", "oid"},

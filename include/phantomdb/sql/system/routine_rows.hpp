@@ -107,9 +107,9 @@ inline void add_routine_dependencies(system_rows& rows) {
     });
     for (auto const& cast : rows.catalog.database(rows.session.database)->casts) {
         if (cast.routine != 0) rows.add(schema::pg_cast_id, cast.id, 0, pg_proc_id, cast.routine, 0, "n");
-        for (sql_type const type : {cast.source, cast.target}) {
-            if (oid_of(type) >= schema::first_user_id)
-                rows.add(schema::pg_cast_id, cast.id, 0, schema::pg_type_id, oid_of(type), 0, "n");
+        for (schema::object_id const type : {cast.source_id(), cast.target_id()}) {
+            if (type >= schema::first_user_id)
+                rows.add(schema::pg_cast_id, cast.id, 0, schema::pg_type_id, type, 0, "n");
         }
     }
     for (auto const& call : ddl::stored_calls(rows.session)) {

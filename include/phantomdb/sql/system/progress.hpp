@@ -1,0 +1,50 @@
+/// @file Fills the `pg_stat_progress_…` views. Private to the library.
+#pragma once
+
+#include <phantomdb/sql/session/system_rows.hpp>
+
+namespace phantomdb::sql {
+
+template <class Show>
+void each_work(system_rows& rows, std::initializer_list<maintenance_work::kind> kinds, Show const& show) {
+    std::lock_guard hold(rows.session.shared.sessions_mutex);
+    for (auto const& [number, one] : rows.session.shared.work) {
+        if (std::find(kinds.begin(), kinds.end(), one.what) == kinds.end()) continue;
+        auto const* database = rows.catalog.find_database(one.database);
+        show(number, database ? database->id : 0u, one);
+    }
+}
+
+/// A move to another engine is what PostgreSQL does with CLUSTER: a table written anew.
+inline void fill_progress_cluster(system_rows& rows) {
+    using kind = maintenance_work::kind;
+    each_work(rows, {kind::move, kind::vacuum_full},
+              [&](std::int32_t number, auto database, maintenance_work const& one) {
+                  bool const moves = one.what == kind::move, index = one.index != 0;
+                  rows.add(number, database, one.database, one.table,
+                           !moves  ? "VACUUM FULL"
+                           : index ? "ALTER INDEX SET ACCESS METHOD"
+                                   : "ALTER TABLE SET ACCESS METHOD",
+                           index ? "rebuilding index" : "writing new heap", one.index, one.done, one.done, one.total,
+                           one.done, one.indexes_done);
+              });
+}
+
+/// Counts keys where PostgreSQL counts blocks. Old versions go one by one as they are met, so there is no list of dead ones.
+inline void fill_progress_vacuum(system_rows& rows) {
+    each_work(
+        rows, {maintenance_work::kind::vacuum}, [&](std::int32_t number, auto database, maintenance_work const& one) {
+            rows.add(number, database, one.database, one.table, one.index != 0 ? "vacuuming indexes" : "vacuuming heap",
+                     one.total, one.done, one.done, one.indexes_done, 0, 0);
+        });
+}
+
+inline void fill_progress_create_index(system_rows& rows) {
+    each_work(rows, {maintenance_work::kind::create_index},
+              [&](std::int32_t number, auto database, maintenance_work const& one) {
+                  rows.add(number, database, one.database, one.table, one.index, "CREATE INDEX", "building index", 0, 0,
+                           0, 0, 0, one.total, one.done, 0, 0);
+              });
+}
+
+}  // namespace phantomdb::sql

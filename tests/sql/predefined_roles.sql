@@ -1,0 +1,28 @@
+-- The roles that may read or write all data.
+create schema vault;
+create table vault.keys (id serial, name text);
+create table vault.guarded as select 1 as id;
+alter table vault.guarded enable row level security;
+create role all_reader in role pg_read_all_data;
+create role all_writer in role pg_write_all_data;
+create role all_heirless noinherit in role pg_read_all_data;
+grant execute on function md5(text), pg_catalog.gen_random_uuid() to all_reader;
+grant execute on function md5(int) to all_reader;
+set role all_writer;
+insert into vault.keys (name) values ('a');
+update vault.keys set name = 'b';
+select * from vault.keys;
+truncate vault.keys;
+create table vault.more ();
+set role all_reader;
+select *, md5(name) from vault.keys;
+select last_value from vault.keys_id_seq;
+select * from vault.guarded;
+select has_table_privilege('vault.keys', 'select'), has_column_privilege('vault.keys', 'id', 'select'), has_table_privilege('vault.keys', 'select with grant option');
+select nextval('vault.keys_id_seq');
+delete from vault.keys;
+set role all_heirless;
+select * from vault.keys;
+reset role;
+drop owned by all_reader;
+drop role all_reader, all_writer, all_heirless;
