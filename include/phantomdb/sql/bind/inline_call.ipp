@@ -132,6 +132,7 @@ std::vector<node> binding::inline_arguments(inline_function const& function, std
 /// None where the call is of another function.
 node binding::inline_call(ast e, std::span<std::string_view const> names, std::vector<node> const& operands) {
     std::vector<type_id> types;
+    types.reserve(operands.size());
     for (node operand : operands) types.push_back(type(operand));
     auto const* const function = find_inline_function(names, types);
     if (!function || e.has("over") || e.has("agg_filter") || e.has("agg_order") || e.has("agg_distinct")) return none;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/bind/binding.hpp>
+#include <phantomdb/sql/bind/type_lookup.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 
 namespace phantomdb::sql {

@@ -49,6 +49,7 @@ void require_comparable(name_space const& names, std::string const& key, schema:
 std::string table_builder::free_key_name(schema::foreign_key_descriptor const& key) {
     if (!is_constraint_name(key.name)) return key.name;
     std::vector<std::string> names;
+    names.reserve(key.columns.size());
     for (std::int16_t const column : key.columns) names.push_back(table.columns[static_cast<std::size_t>(column)].name);
     return constraint_name(ast(), boost::algorithm::join(names, "_"), "fkey", false);
 }
@@ -115,6 +116,7 @@ void table_builder::add_foreign_key(waiting_key const& waiting) {
     bool has_key =
         std::any_of(target.indexes.begin(), target.indexes.end(), [&](schema::index_descriptor const& index) {
             std::vector<std::int16_t> ordinals;
+            ordinals.reserve(index.keys.size());
             for (auto const& part : index.keys) ordinals.push_back(part.column);
             bool const fits = index.unique && index.is_valid && sorted(ordinals) == sorted(key.referenced_columns);
             has_deferrable_key |= fits && index.deferrable;

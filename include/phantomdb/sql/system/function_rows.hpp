@@ -18,6 +18,7 @@ inline void fill_proc(system_rows& rows) {
     }
     auto add = [&](schema::object_id id, function_signature const& f, std::string_view kind) {
         std::vector<std::uint32_t> arguments;
+        arguments.reserve(f.argument_count);
         for (std::size_t a = 0; a < f.argument_count; ++a) arguments.push_back(oid_of_declared(f.arguments[a]));
         static constexpr char const* volatilities[] = {"i", "s", "v"};
         std::string_view name = f.name;
