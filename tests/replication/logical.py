@@ -95,7 +95,10 @@ class Logical(Stage):
             self.assertEqual(*(portable(self.sql(server, query)) for server in both))
         with Client(both[0]) as ours, Client(both[1]) as theirs:
             for statement in (
+                "select slot_name from pg_copy_logical_replication_slot('s', 'twin', false, 'pgoutput')",
+                "select pg_copy_logical_replication_slot('s', 'twin'); select pg_copy_logical_replication_slot('none', 'other')",
                 kinds("get", "null, 1"),
+                kinds("get", "null, 1").replace("'s'", "'twin'") + "select pg_drop_replication_slot('twin')",
                 kinds("get", f"(select min(lsn) from {changes()} where get_byte(data, 0) = 67), null"),
                 kinds("peek", "null, null", ", 'binary'"),
                 kinds().replace("'p'", "'missing'"),
@@ -172,6 +175,7 @@ class Logical(Stage):
             self.sql(server, "alter table t drop constraint t_pkey;" + "".join(map(writes.format, ("bare", "late", "t"))))
             self.sql(server, "create table empty (); alter table empty replica identity full; insert into empty default values")
             self.sql(server, "create materialized view m as select 1; create materialized view n as select 2; drop materialized view n")
+            self.assertEqual(self.sql(server, "select reloptions is null from pg_class where relname = 'm'"), ["t"])
         self.assert_same_messages(both, changes())
 
     def test_partitions_are_sent_as_by_postgresql(self):

@@ -42,6 +42,8 @@ drop type mood;
 alter table t rename to renamed;
 delete from renamed where id = 0;
 truncate renamed, child;
+truncate renamed, child restart identity;
+truncate child cascade;
 drop table child;
 
 -- Each change is filtered by the publication as it was then.

@@ -37,6 +37,7 @@ truncate teens;
 truncate middle;
 truncate low, teens, twenties;
 truncate t;
+truncate t restart identity cascade;
 alter table t rename column v to w;
 alter table t rename to renamed;
 insert into renamed values (3, 'd'), (13, 'e');

@@ -73,7 +73,7 @@ public:
             auto found = find_stored(*shape);
             schema::table_descriptor table = found ? *found : new_table(*shape);
             if (found) require_same_columns(table, *shape);
-            else heed_publications(*from_, table);
+            else table.feed = required_feed(*from_, table);
             bool changed = !found;
             add_enum_types(*shape, table);
             changed |= change_engine(table, *shape);

@@ -15,6 +15,9 @@
     X(create_slot_two_phase, "pg_create_logical_replication_slot", (name, name, boolean, boolean), pg_lsn, returns_set | volatile_) \
     X(create_physical_slot, "pg_create_physical_replication_slot", (name), pg_lsn, returns_set | volatile_) \
     X(create_physical_slot_options, "pg_create_physical_replication_slot", (name, boolean), pg_lsn, variadic | returns_set | volatile_) \
+    X(copy_slot, "pg_copy_logical_replication_slot", (name, name), pg_lsn, returns_set | volatile_) \
+    X(copy_slot_temporary, "pg_copy_logical_replication_slot", (name, name, boolean), pg_lsn, returns_set | volatile_) \
+    X(copy_slot_plugin, "pg_copy_logical_replication_slot", (name, name, boolean, name), pg_lsn, returns_set | volatile_) \
     X(advance_slot, "pg_replication_slot_advance", (name, pg_lsn), pg_lsn, returns_set | volatile_) \
     X(peek_slot, "pg_logical_slot_peek_binary_changes", (name, pg_lsn, int4, text), bytea, variadic | nonstrict | returns_set | volatile_) \
     X(consume_slot, "pg_logical_slot_get_binary_changes", (name, pg_lsn, int4, text), bytea, variadic | nonstrict | returns_set | volatile_)

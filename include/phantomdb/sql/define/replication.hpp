@@ -14,8 +14,6 @@ std::string define_replication(session_context& session, ast node, std::string_v
 
 /// Takes `keep_changes` from the WITH (…) of a new table, and has the table join the publications FOR ALL TABLES.
 void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options);
-/// Throws 0A000 if a publication would have to send the changes of the table's partitions under the table's name.
-void check_partitioned_feed(schema::catalog const& catalog, schema::table_descriptor const& table);
 /// Takes `keep_changes` from ALTER TABLE … SET (…) or RESET (…).
 void alter_feed(session_context& session, schema::object_id table, ast_list options, bool resets);
 

@@ -3,11 +3,11 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
-#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
 
 #include <boost/algorithm/string/classification.hpp>
@@ -42,10 +42,6 @@ void set_feed_options(session_context& session, schema::table_descriptor& table,
                       (period.microseconds % 1'000'000 > 0);
         }
         set_keep_seconds(session.edit().now(), table, seconds);
-        if (seconds == 0 && replication::has_published_rows(session.edit().now(), table)) {
-            throw error(errc::object_not_in_prerequisite_state, "table \"" + table.name + "\" is published")
-                .with_hint("Detach it, or take its partitioned table out of its publications first.");
-        }
     }
 }
 
@@ -172,7 +168,7 @@ public:
             if (!can_keep_changes(*table) || edit.now().schema(table->schema)->database != database_.id) continue;
             schema::table_descriptor next = *table;
             if (subscriptions().empty()) next.feed.keeps_versions = false;
-            next.feed = replication::required_feed(edit.now(), next);
+            next.feed = required_feed(edit.now(), next);
             if (next.feed == table->feed) continue;
             if (next.feed.keeps_versions && !has_replica_key(next)) {
                 session_.note(
@@ -383,16 +379,14 @@ std::string define_replication(session_context& session, ast node, std::string_v
 
 void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options) {
     set_feed_options(session, table, options, false);
-    heed_publications(session.edit().now(), table);
+    table.feed = required_feed(session.edit().now(), table);
 }
-
-void check_partitioned_feed(schema::catalog const&, schema::table_descriptor const&) {}
 
 void alter_feed(session_context& session, schema::object_id id, ast_list options, bool resets) {
     schema::table_descriptor table = *session.edit().now().table(id);
     schema::feed_descriptor const before = table.feed;
     set_feed_options(session, table, options, resets);
-    heed_publications(session.edit().now(), table);
+    table.feed = required_feed(session.edit().now(), table);
     if (table.feed != before) session.edit().put(std::move(table));
 }
 

@@ -107,7 +107,6 @@ std::string create_table(session_context& session, ast node, std::string_view te
     if (node["partspec"]) {
         set_partition_key(session, builder.table.id, node["partspec"], text);
         alter_feed(session, builder.table.id, node.list("options"), false);
-        check_partitioned_feed(session.edit().now(), *session.edit().now().table(builder.table.id));
     }
     if (parent) add_partition(session, parent->id, builder.table.id, std::move(bound));
     return "CREATE TABLE";
@@ -209,7 +208,7 @@ std::string create_table_as(session_context& session, prepared_statement const& 
         copy_domain(session.catalog(), table, i);
     }
     set_commit_action(session, table, into.text("onCommit"));
-    begin_feed(session, table, into.list("options"));
+    if (prepared.node().text("objtype") != "OBJECT_MATVIEW") begin_feed(session, table, into.list("options"));
     set_place_options(table, into.list("options"), option_clause::with);
     session.made_here(table.id);
     schema::object_id id = table.id;
@@ -455,6 +454,8 @@ std::string truncate(session_context& session, ast node, std::string_view text) 
     pl::running_statement triggers(session.core(), {});
     for (auto const& table : all.tables)
         triggers.begin_rows(*session.layouts.of(table), schema::trigger_event::truncate, {});
+    std::uint8_t options = node.text("behavior") == "DROP_CASCADE" ? exec::truncate_cascades : 0;
+    if (node.flag("restart_seqs")) options |= exec::truncate_restarts_identity;
     for (std::size_t i = 0; i < all.tables.size(); ++i) {
         auto const& table = all.tables[i];
         if (i >= all.named)
@@ -463,7 +464,7 @@ std::string truncate(session_context& session, ast node, std::string_view text) 
         for (auto const& index : table->indexes) {
             if (!index.primary) erase_all(session, index.id);
         }
-        exec::record_truncation(*session.transaction(), *table);
+        exec::record_truncation(*session.transaction(), *table, options);
         session.changed[table->id] = {.truncated = true};
         if (!node.flag("restart_seqs")) continue;
         for (auto const& [id, sequence] : session.catalog().sequences()) {

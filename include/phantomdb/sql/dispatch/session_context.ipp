@@ -1,11 +1,11 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/partition_rules.hpp>
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
-#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/schema_changes.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
@@ -67,7 +67,7 @@ void session_context::finish_edit() {
         auto const table = kind == schema::record_kind::table ? context_->edit->now().table(id) : nullptr;
         if (!table) continue;
         if (auto coded = with_codes(*this, *table)) context_->edit->put(*std::move(coded));
-        replication::start_partition_feed(*context_->edit, id);
+        start_partition_feed(*context_->edit, id);
         ddl::check_partition_rules(*table);
         ddl::check_reservable(*context_->edit->now().table(id));
         ddl::check_place_options(*context_->edit->now().table(id));

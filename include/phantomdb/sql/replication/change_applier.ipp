@@ -3,8 +3,8 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
-#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>

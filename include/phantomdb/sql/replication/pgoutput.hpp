@@ -89,6 +89,7 @@ private:
     std::map<schema::object_id, relation> relations_;
     mutable std::map<schema::object_id, composite> record_types_;
     std::vector<schema::object_id> truncated_;
+    std::uint8_t truncate_options_ = 0;
     std::vector<logical_message> messages_;
     std::uint64_t count_ = 0;
 };

@@ -58,7 +58,9 @@ void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const
         emit(std::move(begin));
     }
     bool const is_truncation = change.kind == exec::change_kind::truncate;
-    if (!is_truncation || std::ranges::count(truncated_, table->id) > 0) flush_truncations();
+    if (!is_truncation || change.truncate_options != truncate_options_ || std::ranges::count(truncated_, table->id) > 0)
+        flush_truncations();
+    truncate_options_ = change.truncate_options;
     relation const& target = describe(published);
     schema::table_layout const& source = *describe(table).layout;
     // A subscriber can truncate tables that reference each other only if one message names them all.
@@ -79,7 +81,7 @@ void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const
 void pgoutput_encoder::flush_truncations() {
     if (truncated_.empty()) return;
     std::string data = "T";
-    append_integers(data, static_cast<std::uint32_t>(truncated_.size()), std::uint8_t{0});
+    append_integers(data, static_cast<std::uint32_t>(truncated_.size()), truncate_options_);
     for (schema::object_id const table : std::exchange(truncated_, {})) append_integers(data, table);
     emit(std::move(data));
 }

@@ -8,10 +8,10 @@
 #pragma once
 
 #include <phantomdb/catalog/row_security.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
-#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/table/feed/restore_history.hpp>
 

@@ -1,12 +1,11 @@
 /// @file Defines `schema_history`, which returns the definitions that were in force at a change. Private to the library.
 #pragma once
 
-#include <phantomdb/sql/replication/published_tables.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
 
 #include <map>
 #include <memory>
-#include <set>
 #include <utility>
 #include <vector>
 
@@ -50,7 +49,6 @@ private:
     std::shared_ptr<schema::catalog const> catalog_;
     schema::object_id database_;
     std::vector<exec::feed_request> feeds_;
-    std::set<schema::object_id> materialized_views_;  // One is an ordinary table while CREATE fills it.
     versions<schema::table_descriptor> tables_;
     versions<schema::type_descriptor> types_;
     versions<publication_list> publications_;

@@ -15,7 +15,6 @@ schema_history::schema_history(exec::sql_view const& view, std::shared_ptr<schem
     static schema::table_descriptor const table_zero{};  // Its changes are the truncations of partitioned tables.
     feeds_.push_back({&table_zero, {}, mvcc::feed_part::retired});
     for (auto const& [id, table] : catalog_->tables()) {
-        if (table->filled_by != 0) materialized_views_.insert(id);
         if (table->feed.keep_seconds != 0 && (database == 0 || catalog_->schema(table->schema)->database == database))
             feeds_.push_back({table.get(), {}, mvcc::feed_part::changes});
     }
@@ -32,9 +31,6 @@ schema_history::schema_history(exec::sql_view const& view, std::shared_ptr<schem
         else if (past.kind == schema::record_kind::type) load(types_);
         else if (find(tables_, past.id, {})) load(tables_);
         else feeds_.push_back({load(tables_).get(), {}, mvcc::feed_part::retired});
-    }
-    for (auto const& [key, table] : tables_) {
-        if (table->filled_by != 0) materialized_views_.insert(table->id);
     }
 }
 
@@ -55,8 +51,7 @@ std::shared_ptr<schema::table_descriptor const> schema_history::table_at(schema:
 }
 
 std::shared_ptr<schema::table_descriptor const> schema_history::table_of(exec::feed_entry const& change) const {
-    if (schema::object_id const id = feeds_[change.table].table->id)
-        return materialized_views_.contains(id) ? nullptr : table_at(id, change.position);
+    if (schema::object_id const id = feeds_[change.table].table->id) return table_at(id, change.position);
     auto const id = mvcc::load_big_endian<schema::object_id>(change.before);
     auto const current = catalog_->table(id);
     if (current && catalog_->schema(current->schema)->database != database_) return nullptr;

@@ -91,6 +91,15 @@ void session_core::slot_rows(function_id which, std::span<nullable_datum const> 
 
     std::string const name(arguments[0].value.t);
     auto const flag = [&](std::size_t i) { return i < arguments.size() && arguments[i].value.i != 0; };
+    if (which >= function_id::copy_slot && which <= function_id::copy_slot_plugin) {
+        std::string const lsn = replication::lsn_bytes(
+            replication::copy_slot(*this, name, std::string(arguments[1].value.t),
+                                   arguments.size() > 3 ? arguments[3].value.t : replication::output_plugin,
+                                   arguments.size() > 2 ? std::optional(flag(2)) : std::nullopt));
+        nullable_datum const row[] = {arguments[1], datum{std::string_view(lsn)}};
+        emit(row);
+        return;
+    }
     if (flag(3)) replication::refuse_two_phase_decoding();
     std::string const lsn = replication::lsn_bytes(
         which == function_id::advance_slot

@@ -38,6 +38,9 @@ bool is_abandoned(instance::shared_state& shared, std::string const& name, exec:
 /// Creates a slot, and returns the snapshot at whose end it starts. Waits for transactions that discard changes.
 exported_snapshot create_slot(session_core& session, std::string const& name, std::string_view plugin,
                               bool is_temporary);
+/// Creates a slot at the position of `source`, and returns that. By default it is temporary if the source is.
+logical_lsn copy_slot(session_core& session, std::string const& source, std::string const& name,
+                      std::string_view plugin, std::optional<bool> is_temporary);
 /// Throws `object_in_use` for an active slot, unless it `waits`.
 void drop_slot(session_core& session, std::string const& name, bool waits);
 

@@ -118,8 +118,10 @@ bool is_abandoned(instance::shared_state& shared, std::string const& name, exec:
            (slot.is_temporary && !shared.slots.holder_of(name).is_temporary);
 }
 
-exported_snapshot create_slot(session_core& session, std::string const& name, std::string_view plugin,
-                              bool is_temporary) {
+namespace {
+
+/// Checks the request, and returns a transaction that has locked the name.
+exec::sql_transaction begin_slot_creation(session_core& session, std::string const& name, std::string_view plugin) {
     require_logical_wal_level(session);
     require_valid_slot_name(name);
     require_free_slot(session, name);
@@ -137,16 +139,43 @@ exported_snapshot create_slot(session_core& session, std::string const& name, st
     exec::sql_transaction transaction = begin_slot_change(session, exec::slot_creation_lock());
     transaction.lock(exec::slot_key(name));
     require_free_slot(session, name);
+    return transaction;
+}
+
+void commit_new_slot(session_core& session, exec::sql_transaction& transaction, std::string const& name,
+                     exec::slot_record const& slot) {
+    transaction.put(exec::slot_key(name), codec::pack(slot));
+    session.has_temporary_slots |= slot.is_temporary;
+    session.shared.slots.set_temporary(name, slot.is_temporary);
+    commit_slot_change(session, transaction);
+}
+
+}  // namespace
+
+logical_lsn copy_slot(session_core& session, std::string const& source, std::string const& name,
+                      std::string_view plugin, std::optional<bool> is_temporary) {
+    exec::sql_transaction transaction = begin_slot_creation(session, name, plugin);
+    transaction.lock(exec::slot_key(source));  // The source must retain its changes until the copy does.
+    exec::slot_record slot = existing_slot(session, transaction.latest_view(), source);
+    if (slot.is_lost)
+        throw error(errc::object_not_in_prerequisite_state, "cannot copy invalidated " + slot_title(source));
+    if (slot.database != session.database)
+        throw error(errc::object_not_in_prerequisite_state, slot_title(source) + " was not created in this database");
+    active_slot const claim(session, name);
+    slot.is_temporary = is_temporary.value_or(slot.is_temporary);
+    commit_new_slot(session, transaction, name, slot);
+    return slot.confirmed;
+}
+
+exported_snapshot create_slot(session_core& session, std::string const& name, std::string_view plugin,
+                              bool is_temporary) {
+    exec::sql_transaction transaction = begin_slot_creation(session, name, plugin);
     active_slot const claim(session, name);
     exported_snapshot start;
     start.database = session.database;
     start.catalog =
         session.shared.catalog.pair_with_snapshot(nullptr, [&] { start.view = session.shared.engine.view(); });
-    transaction.put(exec::slot_key(name),
-                    codec::pack(exec::slot_record{session.database, exec::end_lsn(start.view), is_temporary}));
-    session.has_temporary_slots |= is_temporary;
-    session.shared.slots.set_temporary(name, is_temporary);
-    commit_slot_change(session, transaction);
+    commit_new_slot(session, transaction, name, {session.database, exec::end_lsn(start.view), is_temporary});
     return start;
 }
 

@@ -1,8 +1,8 @@
 /// @file Fills the system tables about feeds, publications and subscriptions.
 #pragma once
 
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
-#include <phantomdb/sql/replication/published_tables.hpp>
 #include <phantomdb/sql/replication/slot_limits.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
@@ -60,8 +60,7 @@ void fill_publication_members(system_rows& rows) {
 void fill_publication_tables(system_rows& rows) {
     for (auto const& one : replication_here(rows).publications) {
         rows.each_table([&](schema::table_descriptor const& table) {
-            if (replication::published_level(one, table, schema::partition_ancestors(rows.catalog, table)) != 0U)
-                return;
+            if (published_level(one, table, schema::partition_ancestors(rows.catalog, table)) != 0U) return;
             std::vector<std::string> columns;
             for (auto const& column : table.columns) {
                 if (!column.dropped) columns.push_back(column.name);

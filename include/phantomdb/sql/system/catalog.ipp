@@ -46,7 +46,7 @@ std::optional<std::string> options_of_relation(schema::catalog const& catalog, s
     array_builder options(type_id::text);
     if (auto const table = catalog.table(id)) {
         std::vector<std::string> said = ddl::place_options(*table);
-        if (table->feed.keep_seconds != 0)
+        if (table->feed.keep_seconds != 0 && table->filled_by == 0)
             said.push_back("keep_changes=" + std::to_string(table->feed.keep_seconds) + "s");
         if (said.empty()) return std::nullopt;
         for (std::string_view const option : said) options.add(datum{option});

@@ -26,6 +26,8 @@ enum class change_kind : char { start = 'S', insert = 'I', update = 'U', erase =
 inline constexpr char change_is_merge = 1, change_has_tallies = 2;
 /// The other flags count the merges after the first.
 inline constexpr int further_merges_shift = 2;
+/// A TRUNCATE has its options in place of that count. The bits are those of pgoutput.
+inline constexpr std::uint8_t truncate_cascades = 1, truncate_restarts_identity = 2;
 
 /// When and where a change was made first. Of two versions of a row the greater one is the newer.
 struct change_version {
@@ -69,7 +71,7 @@ struct version_record {
 void record_change(sql_transaction& transaction, schema::table_layout const& layout, std::string_view before,
                    std::string_view after, change_source source);
 /// The caller has locked the table.
-void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table);
+void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table, std::uint8_t options = 0);
 
 /// Records that the row with this key, which is not there, has been erased elsewhere. The caller has locked the key.
 void record_erasure(sql_transaction& transaction, schema::table_layout const& layout, schema::row_reference key,

@@ -30,6 +30,12 @@ inline std::string feed_value(change_kind kind, change_source const& source, std
     return value += after;
 }
 
+inline std::string truncation_value(std::uint8_t options, change_source const& source, std::string_view table_id = {}) {
+    std::string value = feed_value(change_kind::truncate, source, table_id);
+    value[1] = static_cast<char>(options << further_merges_shift);
+    return value;
+}
+
 inline void put_change(sql_transaction& transaction, schema::object_id table, std::uint32_t number,
                        std::string_view value, mvcc::feed_part part = mvcc::feed_part::changes) {
     std::string key = mvcc::feed_prefix(table, part);
@@ -166,13 +172,14 @@ inline void trim(sql_transaction& transaction, schema::table_descriptor const& t
 
 /// A partitioned table has no feed, but slots must tell its TRUNCATE from that of its partitions. The record is a
 /// retired change of table 0, with the table's ID in place of the old row.
-inline void put_partitioned_truncation(sql_transaction& transaction, schema::table_descriptor const& table) {
+inline void put_partitioned_truncation(sql_transaction& transaction, schema::table_descriptor const& table,
+                                       std::uint8_t options) {
     if (schema::is_temporary(table)) return;
     transaction.lock(slot_creation_lock(), mvcc::lock_mode::key_share);
     if (slot_horizon(transaction.latest_view()) == mvcc::unstamped) return;
     std::string id;
     mvcc::append_big_endian(id, table.id);
-    put_change(transaction, 0, transaction.next_change_number(), feed_value(change_kind::truncate, {}, id),
+    put_change(transaction, 0, transaction.next_change_number(), truncation_value(options, {}, id),
                mvcc::feed_part::retired);
 }
 
@@ -211,13 +218,12 @@ void record_change(sql_transaction& transaction, schema::table_layout const& lay
     put(after, false);  // in the place of the first, unless the key has changed
 }
 
-void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table) {
-    if (table.is_partitioned()) return detail::put_partitioned_truncation(transaction, table);
+void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table, std::uint8_t options) {
+    if (table.is_partitioned()) return detail::put_partitioned_truncation(transaction, table, options);
     if (!table.feed.is_on()) return;
     change_source const source{{mvcc::unstamped, 0, transaction.next_change_number()}};
     if (table.feed.keep_seconds != 0)
-        detail::put_change(transaction, table.id, source.version.number,
-                           detail::feed_value(change_kind::truncate, source));
+        detail::put_change(transaction, table.id, source.version.number, detail::truncation_value(options, source));
     if (!table.feed.keeps_versions) return;
     detail::erase_feed_part(transaction, table.id, mvcc::feed_part::versions);
     detail::erase_if_any(transaction, table.id, mvcc::feed_part::tallies);

@@ -53,6 +53,7 @@ struct feed_entry {
     change_source source;            ///< with its time filled in
     std::string_view before, after;  ///< stored rows, empty for none; borrowed until the next entry
     std::string_view tallies;        ///< of the row after the change: table/feed/tallies.hpp; borrowed too
+    std::uint8_t truncate_options = 0;
 };
 
 /// How the version of an erased row holds its key: as a row of the primary key's columns alone, whatever becomes of the others.

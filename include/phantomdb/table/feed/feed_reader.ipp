@@ -119,6 +119,7 @@ bool feed_reader::next(feed_entry& entry) {
     entry.kind = static_cast<change_kind>(first.value[0]);
     int const merges = (first.value[1] & change_is_merge) + (first.value[1] >> further_merges_shift);
     entry.source = {change_version::load(first.value.substr(2)), static_cast<std::uint8_t>(merges)};
+    entry.truncate_options = entry.kind == change_kind::truncate ? std::exchange(entry.source.merges, 0) : 0;
     if (entry.source.version.time == mvcc::unstamped) entry.source.version.time = first.position.time;
     return true;
 }

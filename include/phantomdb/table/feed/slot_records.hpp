@@ -3,6 +3,7 @@
 ///     13 · 'i'                            →  the system identifier
 ///     13 · 's' · name                     →  `slot_record`
 ///     11 · 0 · 'h' · time · number        →  `past_definition`
+///     11 · 0 · 'k' · time · number        →  the TRUNCATE of a partitioned table
 ///     11 · table · 'k' · time · number    →  a retired change, which DDL has removed from the table's feed
 ///
 /// Slots are outside the keys of feeds, so that confirming a position does not create a newer one.
@@ -37,7 +38,7 @@ struct slot_record {
     }
 };
 
-/// The definition that a table, an enum or a database's publications had until the position in the key.
+/// The definition that a table, a type or a database's publications had until the position in the key.
 struct past_definition {
     schema::record_kind kind = schema::record_kind::table;
     schema::object_id id = 0, database = 0;
