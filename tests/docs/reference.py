@@ -95,6 +95,7 @@ def generate(programs: Programs) -> dict[str, str]:
         parts["phantomsql"]["commands"] = reference_help.backslash_commands(shell("\\?"))
         parts["phantomsql"]["import"] = reference_help.verbatim(shell("\\h import"))
         parts["settings"] = reference_sql.settings(query)
+        shell("alter role postgres set search_path = phantom")  # Otherwise the catalog does not list that schema.
         parts["system-catalog"] = reference_sql.catalog(query, TEXT / "catalog.ini")
     return {f"{name}.md": fill(TEXT / f"{name}.md.in", values) for name, values in parts.items()}
 
