@@ -53,7 +53,7 @@ class Names(OracleStage):
         script = f"\\d phantom.alerts\nbegin;\n\\df phantom.transaction_id\n{listed}\n"
         output = subprocess.check_output(shell, input=script, text=True)
         self.assertIn("severity,text", output)
-        self.assertIn("phantom.transaction_id", output)
+        self.assertIn("phantom,transaction_id", output)
         self.assertEqual(output.splitlines()[-1], "0")
 
     def test_users_objects_keep_their_names(self):
