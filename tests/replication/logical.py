@@ -96,7 +96,7 @@ class Logical(Stage):
         with Client(both[0]) as ours, Client(both[1]) as theirs:
             for statement in (
                 "select slot_name from pg_copy_logical_replication_slot('s', 'twin', false, 'pgoutput')",
-                "select pg_copy_logical_replication_slot('s', 'twin'); select pg_copy_logical_replication_slot('none', 'other')",
+                "select pg_copy_logical_replication_slot('s', 'twin'); select pg_copy_logical_replication_slot('none', dst_slot_name => 'x')",
                 kinds("get", "null, 1"),
                 kinds("get", "null, 1").replace("'s'", "'twin'") + "select pg_drop_replication_slot('twin')",
                 kinds("get", f"(select min(lsn) from {changes()} where get_byte(data, 0) = 67), null"),

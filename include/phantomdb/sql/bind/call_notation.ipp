@@ -37,6 +37,8 @@ std::vector<built_in_parameter> parameters_of_built_in(std::string_view name) {
     if (name == "await_changes") return {{"tables"}, {"since", "oldest"}, {"timeout"}};
     if (name == "pg_create_logical_replication_slot")
         return {{"slot_name"}, {"plugin"}, {"temporary", "false"}, {"twophase"}};
+    if (name == "pg_copy_logical_replication_slot")
+        return {{"src_slot_name"}, {"dst_slot_name"}, {"temporary"}, {"plugin"}};
     if (name == "pg_replication_slot_advance") return {{"slot_name"}, {"upto_lsn"}};
     if (name == "parse_ident") return {{"str"}, {"strict", "true"}};
     if (!name.starts_with("json")) return {};
