@@ -82,6 +82,10 @@ create table twin_b (id int primary key unique, n int unique, constraint twin_na
 create table twin_c (id int constraint twin_kept unique primary key, n int, unique (id, n), unique (n, id));
 create table twin_d (id int primary key, constraint twin_later unique (id));
 alter table twin_d add unique (id);
+alter table twin_d add n int unique unique;
+create table twin_g (id int primary key unique) partition by list (id);
+create table twin_h partition of twin_g (primary key (id)) default;
+create table twin_h partition of twin_g (unique (id), unique (id)) default;
 create table twin_e (x int unique, a int unique deferrable primary key, b int unique deferrable, unique (b));
 create table twin_f (a int primary key unique unique deferrable, b int constraint twin_f_b_key unique, constraint twin_lost unique (b));
 select conrelid::regclass, conname, contype, condeferrable from pg_constraint where conname like 'twin%';

@@ -558,7 +558,7 @@ void table_builder::merge_equal_keys() {
 }
 
 void table_builder::finish() {
-    if (!session_.catalog().table(table.id)) merge_equal_keys();
+    merge_equal_keys();
     if (session_.settings.raw("phantomdb.row_order") == "insertion" && !table.is_partition())
         keep_insertion_order(table, new_indexes);
     for (waiting_key const& key : waiting_) add_foreign_key(key);

@@ -43,12 +43,13 @@ void update_validity(session_context& session, schema::object_id id, schema::obj
 }
 
 void give_index(session_context& session, schema::table_descriptor const& parent,
-                schema::index_descriptor const& wanted, schema::object_id id) {
+                schema::index_descriptor const& wanted, schema::object_id id,
+                partition_origin origin = partition_origin::attached) {
     session.lock_for_definition(id);
     auto const table = session.edit().now().table(id);
     auto const own = std::ranges::find_if(table->indexes, [&](schema::index_descriptor const& index) {
-        return index.parent_index == 0 && index.is_valid && (index.constraint || !wanted.constraint) &&
-               is_same_index(session, parent, wanted, *table, index);
+        return origin == partition_origin::attached && index.parent_index == 0 && index.is_valid &&
+               (index.constraint || !wanted.constraint) && is_same_index(session, parent, wanted, *table, index);
     });
     schema::object_id const index =
         own != table->indexes.end() ? own->id : table_alteration(session, {}, id).copy_index(parent, wanted);
@@ -103,9 +104,9 @@ void give_trigger(session_context& session, schema::table_descriptor const& pare
 
 }  // namespace
 
-void copy_parts_to_partition(session_context& session, schema::object_id partition) {
+void copy_parts_to_partition(session_context& session, schema::object_id partition, partition_origin origin) {
     auto const parent = schema::partition_parent(session.edit().now(), *session.edit().now().table(partition));
-    for (auto const& index : parent->indexes) give_index(session, *parent, index, partition);
+    for (auto const& index : parent->indexes) give_index(session, *parent, index, partition, origin);
     for (auto const& key : parent->foreign_keys) {
         invalidate_writers(session, key.referenced_table);  // Its deletes must find the rows of the new partition.
         give_foreign_key(session, *parent, key, partition);

@@ -21,6 +21,9 @@ void set_partition_key(session_context& session, schema::object_id id, ast speci
 schema::partition_bound read_partition_bound(session_context& session, schema::table_descriptor const& parent,
                                              std::string const& name, ast specification, std::string_view text);
 
+/// An attached table keeps its own indexes in place of equal ones of its parent. A created one gets both.
+enum class partition_origin { created, attached };
+
 // ---- partitions.ipp ----
 
 /// Returns the locked parent of CREATE TABLE … PARTITION OF.
@@ -28,7 +31,7 @@ std::shared_ptr<schema::table_descriptor const> partitioned_parent(session_conte
                                                                    schema::table_descriptor const& child);
 /// Makes a table that has the columns and checks of `parent` its partition, and verifies the rows of all that this narrows.
 void add_partition(session_context& session, schema::object_id parent, schema::object_id id,
-                   schema::partition_bound bound);
+                   schema::partition_bound bound, partition_origin origin);
 void attach_partition(session_context& session, schema::object_id id, ast command, std::string_view text);
 void detach_partition(session_context& session, schema::object_id id, ast command);
 /// Locks a table and its partitions, and gives them new descriptors. A writer of a leaf checks only that leaf for schema changes.
@@ -36,8 +39,8 @@ void invalidate_writers(session_context& session, schema::object_id id);
 
 // ---- partition_parts.ipp ----
 
-/// Gives a new partition the indexes, foreign keys and row triggers of its parent. It attaches those that it has already.
-void copy_parts_to_partition(session_context& session, schema::object_id partition);
+/// Gives a new partition the indexes, foreign keys and row triggers of its parent.
+void copy_parts_to_partition(session_context& session, schema::object_id partition, partition_origin origin);
 /// These do the same for one new part of a table, in all of its partitions. With `only`, the index becomes invalid instead.
 void pass_index_down(session_context& session, schema::object_id table, schema::object_id index, bool only);
 void pass_foreign_key_down(session_context& session, schema::object_id table, std::string const& name);

@@ -122,7 +122,7 @@ void invalidate_writers(session_context& session, schema::object_id id) {
 }
 
 void add_partition(session_context& session, schema::object_id parent, schema::object_id id,
-                   schema::partition_bound bound) {
+                   schema::partition_bound bound, partition_origin origin) {
     constexpr std::size_t most_levels = 100;  // Routing and pruning recurse once for each level.
     auto const above = session.edit().now().table(parent);
     auto const fallback = schema::default_partition(session.edit().now(), *above);
@@ -144,7 +144,7 @@ void add_partition(session_context& session, schema::object_id parent, schema::o
         throw error(errc::program_limit_exceeded, "partitions can be nested at most 100 levels deep");
     if (fallback) verify_partition_rows(session, parent, fallback->id, true);
     verify_partition_rows(session, ancestors.back()->id, id, false);
-    copy_parts_to_partition(session, id);
+    copy_parts_to_partition(session, id, origin);
 }
 
 void attach_partition(session_context& session, schema::object_id id, ast command, std::string_view text) {
@@ -156,7 +156,8 @@ void attach_partition(session_context& session, schema::object_id id, ast comman
     session.lock_for_definition(table->id);
     require_attachable(session, *parent, *table);
     run_pending_checks(session, *table);
-    add_partition(session, id, table->id, read_partition_bound(session, *parent, table->name, command["bound"], text));
+    add_partition(session, id, table->id, read_partition_bound(session, *parent, table->name, command["bound"], text),
+                  partition_origin::attached);
 }
 
 void detach_partition(session_context& session, schema::object_id id, ast command) {

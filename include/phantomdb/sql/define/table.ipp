@@ -108,7 +108,7 @@ std::string create_table(session_context& session, ast node, std::string_view te
         set_partition_key(session, builder.table.id, node["partspec"], text);
         alter_feed(session, builder.table.id, node.list("options"), false);
     }
-    if (parent) add_partition(session, parent->id, builder.table.id, std::move(bound));
+    if (parent) add_partition(session, parent->id, builder.table.id, std::move(bound), partition_origin::created);
     return "CREATE TABLE";
 }
 
