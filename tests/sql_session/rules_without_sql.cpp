@@ -340,9 +340,14 @@ TEST_CASE("typed queries take a child table, and refuse a parent, whose children
 TEST_CASE("every function about the system answers a rule as it does in a session") {
 #define X(enumerator, ...) pdb::function_id::enumerator,
     constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
+    constexpr pdb::function_id of_sessions[] = {PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)};
 #undef X
     std::vector<std::string> calls;
+    for (pdb::function_id const id : of_sessions) calls.push_back(sample_call(id));
+    CHECK(typed_defaults(calls, false) == std::vector<std::string>(calls.size(), "refused 0A000"));
+    calls.clear();
     for (pdb::function_id const id : functions) {
+        if (std::ranges::count(of_sessions, id) > 0) continue;
         if (pdb::calls_routine(id)) continue;  // only the binder writes those
         if (id >= pdb::function_id::read_time && id <= pdb::function_id::forget_rejected_changes)
             continue;  // of sessions
