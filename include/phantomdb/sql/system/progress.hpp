@@ -15,7 +15,7 @@ void each_work(system_rows& rows, std::initializer_list<maintenance_work::kind> 
     }
 }
 
-/// A move to another engine is what PostgreSQL does with CLUSTER: a table written anew.
+/// A move to another storage engine rewrites the table, so it is reported like CLUSTER in PostgreSQL.
 inline void fill_progress_cluster(system_rows& rows) {
     using kind = maintenance_work::kind;
     each_work(rows, {kind::move, kind::vacuum_full},
