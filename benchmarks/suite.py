@@ -7,6 +7,7 @@
     tools/bench joins              join orders against the best one
     tools/bench typed              constant queries: TPC-H beside its SQL, TPC-C beside SQLite, and the client beside libpq
     tools/bench search             GIN, GiST, BM25 and B-tree plans beside PostgreSQL and Tantivy
+    tools/bench large              loads, queries and updates that are much larger than the memory limit
     tools/bench plan               the planner's unit costs; these five have options of their own, see their --help
     tools/bench --quick            one short round, about two minutes; writes nothing
     tools/bench --build FOLDER     builds there rather than in build/release
@@ -573,7 +574,7 @@ def measure_cluster(folder, made, quick, earlier):
 
 
 def main():
-    if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"], ["typed"], ["search"]):
+    if sys.argv[1:2] in (["analytics"], ["joins"], ["plan"], ["typed"], ["search"], ["large"]):
         from analytics import command
 
         sys.exit(command.main(sys.argv[1:], build))

@@ -20,6 +20,7 @@ set(units_of_engine
     "table              table/* table/*/* catalog/*"
     "patterns           functions/regex/* functions/documents/*"
     "key_classes        functions/search/*"
+    "spill              storage/spill/* mvcc/staging/*"
     "value              base/* codec/* query/* schema/* value/*")
 set(units_of_sql
     "exec               exec/*/* table/*/*"

@@ -44,6 +44,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     joins.add_argument("--run", action="store_true", help="also runs the queries, and compares answers and true counts")
     add("plan", "The planner's unit costs, measured.", 9, "seek,sort_step")
     add("typed", "Constant queries beside their SQL, SQLite and libpq.", 3, "tpch, tpcc, remote or 'q05,q1*'")
+    add("large", "Data much larger than a memory limit of 256 MB. It needs 30 GB of disk.", 3, "tpch, copy, cluster, growth or postgres")
     search = add("search", "Indexes and text search beside PostgreSQL and Tantivy.", 5, "queries, writes, ranking or statements")
     search.add_argument("--postgres", type=absolute, metavar="FOLDER", default=harness.POSTGRES_15, help="has PostgreSQL's programs")
     arguments = parser.parse_args(words)
@@ -66,6 +67,10 @@ def measure(arguments: argparse.Namespace, options: Options) -> bool:
         from . import typed
 
         return typed.run(options)
+    if arguments.command == "large":
+        import large.run
+
+        return large.run.run(options)
     if arguments.command == "search":
         from search import run
 

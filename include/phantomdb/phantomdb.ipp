@@ -41,6 +41,7 @@
 #include <phantomdb/exec/typed/bm25_scorer.ipp>
 #include <phantomdb/exec/typed/integer_groups.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
+#include <phantomdb/exec/window_frames.ipp>
 #include <phantomdb/exec/window_partition.ipp>
 #include <phantomdb/functions/collation_key.ipp>
 #include <phantomdb/functions/compiled.ipp>
@@ -135,7 +136,12 @@
 #include <phantomdb/instance/system/call.ipp>
 #include <phantomdb/instance/system/outcome_records.ipp>
 #include <phantomdb/instance/transaction_context.ipp>
+#include <phantomdb/mvcc/bulk_locks.ipp>
 #include <phantomdb/mvcc/local_shard.ipp>
+#include <phantomdb/mvcc/lock_table_bulk.ipp>
+#include <phantomdb/mvcc/staging/commit_writer.ipp>
+#include <phantomdb/mvcc/staging/merger.ipp>
+#include <phantomdb/mvcc/staging/overlay.ipp>
 #include <phantomdb/query/code_writer.ipp>
 #include <phantomdb/query/function_resolution.ipp>
 #include <phantomdb/query/owned_text.ipp>
@@ -150,7 +156,15 @@
 #include <phantomdb/schema/search_columns.ipp>
 #include <phantomdb/schema/table_layout.ipp>
 #include <phantomdb/storage/database_store.ipp>
+#include <phantomdb/storage/spill/layered_cursor.ipp>
+#include <phantomdb/storage/spill/memory_budget.ipp>
+#include <phantomdb/storage/spill/record_pages.ipp>
+#include <phantomdb/storage/spill/record_sorter.ipp>
+#include <phantomdb/storage/spill/spill_file.ipp>
+#include <phantomdb/storage/spill/write_runs.ipp>
+#include <phantomdb/storage/spill/write_segment.ipp>
 #include <phantomdb/storage/write_tree.ipp>
+#include <phantomdb/table/constraints/check_queue.ipp>
 #include <phantomdb/table/constraints/deferrable_keys.ipp>
 #include <phantomdb/table/constraints/exclusion.ipp>
 #include <phantomdb/table/constraints/exclusion_locks.ipp>

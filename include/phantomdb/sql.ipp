@@ -35,6 +35,13 @@
 #include <phantomdb/exec/compiler/plan_compiler_partitions.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_windows.ipp>
 #include <phantomdb/exec/spread/fragment_choice.ipp>
+#include <phantomdb/exec/vector/spill/aggregate_input.ipp>
+#include <phantomdb/exec/vector/spill/batches.ipp>
+#include <phantomdb/exec/vector/spill/chunk_output.ipp>
+#include <phantomdb/exec/vector/spill/deferred_rows.ipp>
+#include <phantomdb/exec/vector/spill/external_join.ipp>
+#include <phantomdb/exec/vector/spill/set_filter.ipp>
+#include <phantomdb/exec/vector/spill/window_run.ipp>
 #include <phantomdb/functions/arithmetic.ipp>
 #include <phantomdb/functions/arrays.ipp>
 #include <phantomdb/functions/bytes.ipp>

@@ -19,17 +19,13 @@ std::string sum_of_ones(int terms) {
 
 }  // namespace
 
-TEST_CASE("a statement that needs more than query_memory is refused, and others go on") {
+TEST_CASE("a value that needs more than query_memory is refused, and others go on") {
     temporary_folder folder;
     phantomd_server const server(folder / "data",
                                  {"--set", "phantomdb.query_memory=256", "--set", "shared_buffers=4096"});
     sql_client greedy(server.connection()), modest(server.connection());
-    for (char const* const text :
-         {"select count(*) from (select g, g::text from generate_series(1, 20000000) g order by 2 limit 19999999) t",
-          "select count(*) from (select distinct g, g::text from generate_series(1, 20000000) g) t",
-          "select length(string_agg(repeat('x', 1000), '')) from generate_series(1, 1000000)",
-          "with c as materialized (select g, repeat('x', 100) from generate_series(1, 20000000) g) select count(*) "
-          "from c"}) {
+    for (char const* const text : {"select length(string_agg(repeat('x', 1000), '')) from generate_series(1, 1000000)",
+                                   "select length(repeat('x', 300000000))"}) {
         INFO(text);
         auto const refused = greedy.query(text);
         CHECK(refused.sqlstate == "53200");
@@ -68,8 +64,8 @@ TEST_CASE("what is in the log is applied, whatever memory that takes") {
         std::string const from = std::to_string(last + 1), to = std::to_string(last + rows);
         auto const done =
             client.query("insert into t select g, repeat('x', 300) from generate_series(" + from + ", " + to + ") g");
-        if (done.ok()) last += rows;
-        else CHECK(done.sqlstate == "53200");
+        REQUIRE(done.message == "");
+        last += rows;
         CHECK(client.query("insert into t values (" + std::to_string(++last) + ", 'after')").message == "");
         CHECK(client.query("select count(*) from t").value() == std::to_string(last));
     }

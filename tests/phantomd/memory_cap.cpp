@@ -19,8 +19,9 @@ TEST_CASE("under a limit of address space statements are refused with 53200, and
     if (run_program({"sh", "-c", "command -v prlimit"}).status != 0) PHANTOMDB_SKIP("prlimit is not installed");
     std::atomic<int> kept = 0;
     {
-        // Without a limit of its own, so that it is the system that refuses.
-        phantomd_server server(folder / "data", {"--set", "phantomdb.query_memory=0", "--set", "shared_buffers=4096"},
+        // Its own limit is out of reach, so that it is the system that refuses.
+        phantomd_server server(folder / "data",
+                               {"--set", "phantomdb.query_memory=1000000", "--set", "shared_buffers=4096"},
                                "127.0.0.1:0", capped);
         REQUIRE(sql_client(server.connection()).query("create table t (a int primary key, b text)").ok());
         std::atomic<bool> done = false;

@@ -16,9 +16,9 @@ TEST_CASE("settings without effect are told of") {
     temporary_folder folder;
     std::filesystem::create_directory(folder / "data");
     std::ofstream(folder / "data/phantomdb.conf")
-        << "work_mem = 64MB\nautovacuum_naptime = 60\nstatement_timeout = 7s\n";
+        << "maintenance_work_mem = 1GB\nautovacuum_naptime = 60\nstatement_timeout = 7s\n";
     phantomd_server const server(folder / "data");
-    CHECK_THAT(server.log(), contains("setting without effect\" name=work_mem"));
+    CHECK_THAT(server.log(), contains("setting without effect\" name=maintenance_work_mem"));
     CHECK_THAT(server.log(), !contains("name=autovacuum_naptime"));
     CHECK_THAT(server.log(), !contains("name=statement_timeout"));
 
@@ -34,8 +34,8 @@ TEST_CASE("settings without effect are told of") {
     CHECK(client.query("set enable_seqscan = off").ok());
     CHECK_THAT(notices, contains("parameter \"enable_seqscan\" has no effect"));
     notices.clear();
-    CHECK(client.query("select set_config('work_mem', '1GB', false)").ok());
-    CHECK_THAT(notices, contains("parameter \"work_mem\" has no effect"));
+    CHECK(client.query("select set_config('maintenance_work_mem', '1GB', false)").ok());
+    CHECK_THAT(notices, contains("parameter \"maintenance_work_mem\" has no effect"));
     notices.clear();
     CHECK(client.query("alter system set geqo = off").ok());
     CHECK_THAT(notices, contains("parameter \"geqo\" has no effect"));

@@ -142,8 +142,9 @@ std::vector<sql_result> run_script(std::vector<script_statement> const& statemen
 
 /// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time. In the short
 /// form of the tests, scripts that are not about subqueries, joins or plans take just one of the single ones.
-void run_without_rewrites(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
-                          phantomd_server const& server, std::string const& name) {
+/// A last run has so little memory that everything spills.
+void run_with_other_settings(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
+                             phantomd_server const& server, std::string const& name) {
     std::vector<std::string> settings{"all"};
     auto const& rewrites = phantomdb::plan::rewrite_names;
     static std::regex const about_plans("subqueries|unnested|joined|common_tables|indexes|plans");
@@ -151,14 +152,14 @@ void run_without_rewrites(std::vector<script_statement> const& statements, std::
         std::regex_search(name, about_plans))
         settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
     else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
+    for (std::string& skipped : settings) skipped.insert(0, "phantomdb.skip_rewrites=");
+    settings.emplace_back("phantomdb.operator_memory=1");
     sql_client owner(server.connection());
-    for (std::string const& skipped : settings) {
-        INFO("without " << skipped);
+    for (std::string const& setting : settings) {
+        INFO("with " << setting);
         REQUIRE(owner.query("drop database " + name + " with (force)").ok());
         REQUIRE(owner.query("create database " + name).ok());
-        stage ours(server.connection("options='-c synchronous_commit=off -c phantomdb.skip_rewrites=" + skipped +
-                                     "' dbname=" + name),
-                   owner);
+        stage ours(server.connection("options='-c synchronous_commit=off -c " + setting + "' dbname=" + name), owner);
         for (std::size_t i = 0; i < statements.size(); ++i) compare(statements[i], ours.run(statements[i]), answers[i]);
     }
 }
@@ -199,7 +200,7 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
                 stage there(oracle->connection(name), theirs);
                 auto const answers = run_script(statements, here, there);
                 if (engine == "lsm" && answers.size() == statements.size())
-                    run_without_rewrites(statements, answers, phantom, name);
+                    run_with_other_settings(statements, answers, phantom, name);
             }
         }
     }

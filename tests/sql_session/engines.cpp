@@ -457,7 +457,7 @@ TEST_CASE("other sessions see how far moves, VACUUM and CREATE INDEX are") {
     }
     SECTION("CREATE INDEX") {
         CHECK(seen_meanwhile(on, {"create index t_ab on t (a, b)", "drop index t_ab"},
-                             "select command, phase, relid::regclass, index_relid > 16384 from "
+                             "select command, split_part(phase, ':', 1), relid::regclass, index_relid > 16384 from "
                              "pg_stat_progress_create_index where tuples_done <= tuples_total and tuples_total > 0") ==
               std::set<std::string>{"CREATE INDEX,building index,t,t"});
     }

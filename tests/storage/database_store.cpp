@@ -66,7 +66,8 @@ TEST_CASE("a write_tree goes back to a snapshot, and copies of its cursors are i
     CHECK_FALSE(tree.get("a"));
     CHECK(earlier.get("a"));
     tree.restore(earlier);
-    CHECK(tree.size() == 2);
+    CHECK(tree.get("a"));
+    CHECK(tree.get("b"));
 
     write_cursor cursor;
     CHECK_FALSE(cursor.valid());

@@ -15,6 +15,7 @@
 #include <phantomdb/value/named_time_zone.hpp>
 
 #include "first_password.hpp"
+#include "heap_trimmer.hpp"
 #include "maintenance.hpp"
 #include "ping.hpp"
 #include "subscriptions.hpp"
@@ -423,6 +424,7 @@ std::string psql_command(server::listener const& listener, server::listener_opti
 int serve(command_line& line, server::event_log& log) {
     std::signal(SIGHUP, SIG_IGN);  // until clients are served there is nothing to read again
     heed_signals_as_first_process();
+    phantomd::heap_trimmer const trimmer;
     auto const begun = std::chrono::steady_clock::now();
     auto const data = std::filesystem::absolute(line.data).string();
     log.write(log_level::info, "starting", {{"version", version_text}, {"pid", ::getpid()}, {"data", data}});

@@ -32,6 +32,7 @@
     X(12011, "pg_stat_progress_cluster", "pid int4, datid oid, datname name, relid oid, command text, phase text, cluster_index_relid oid, heap_tuples_scanned int8, heap_tuples_written int8, heap_blks_total int8, heap_blks_scanned int8, index_rebuild_count int8", fill_progress_cluster) \
     X(12035, "pg_stat_progress_vacuum", "pid int4, datid oid, datname name, relid oid, phase text, heap_blks_total int8, heap_blks_scanned int8, heap_blks_vacuumed int8, index_vacuum_count int8, max_dead_tuples int8, num_dead_tuples int8", fill_progress_vacuum) \
     X(12036, "pg_stat_progress_create_index", "pid int4, datid oid, datname name, relid oid, index_relid oid, command text, phase text, lockers_total int8, lockers_done int8, current_locker_pid int8, blocks_total int8, blocks_done int8, tuples_total int8, tuples_done int8, partitions_total int8, partitions_done int8", fill_progress_create_index) \
+    X(12090, "pg_stat_progress_copy", "pid int4, datid oid, datname name, relid oid, command text, type text, bytes_processed int8, bytes_total int8, tuples_processed int8, tuples_excluded int8", fill_progress_copy) \
     X(12006, "pg_tables", "schemaname name, tablename name, tableowner name, tablespace name, hasindexes bool, hasrules bool, hastriggers bool, rowsecurity bool", fill_pg_tables) \
     X(12007, "pg_indexes", "schemaname name, tablename name, indexname name, tablespace name, indexdef text", fill_indexes) \
     X(2601, "pg_am", "oid oid, amname name, amhandler text, amtype char", fill_am) \

@@ -13,11 +13,11 @@
 /// beginning and the state, and lets the segments below the change go that holds the first entry kept: what is left then begins
 /// somewhere, and is whole if it says where the log begins and has every entry from there on.
 ///
-/// The entries themselves are kept in memory as well, as they are asked for again and again: by the core, for the peers, and to
-/// be applied.
+/// The newest entries are also in memory (entry_cache.hpp). A lagging node gets older ones from the files.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/cluster/entry_cache.hpp>
 #include <phantomdb/cluster/raft_archive.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/env/environment.hpp>
@@ -61,59 +61,6 @@ struct log_change {
     }
 };
 
-/// Puts a log together from the changes that are left of it.
-class log_reading {
-public:
-    void take(log_change change, storage::lsn_type at) {
-        if (change.state) state = *change.state;
-        if (change.begin) begin_at(std::move(*change.begin), at);
-        if (!change.entries.empty()) append(std::move(change.entries), at);
-    }
-
-    /// Whether everything from the beginning on is there. `whole_file` where no record was ever let go.
-    bool is_whole(bool whole_file) const {
-        if (!begin && !whole_file) return false;
-        raft::log_index const before = begin ? begin->after.index : 0;
-        return !gap_ && (entries.empty() || entries.front().index == before + 1);
-    }
-
-    raft::hard_state state;
-    std::optional<log_beginning> begin;
-    storage::lsn_type begin_place = 0;  // of the change that says so
-    std::deque<raft::entry> entries;
-    std::deque<storage::lsn_type> places;  // of the change that holds an entry
-
-private:
-    void begin_at(log_beginning at, storage::lsn_type place) {
-        if (at.replaces_all) {
-            entries.clear();
-            places.clear();
-            gap_ = false;
-        }
-        while (!entries.empty() && entries.front().index <= at.after.index) {
-            entries.pop_front();
-            places.pop_front();
-        }
-        begin = std::move(at);
-        begin_place = place;
-    }
-    void append(std::vector<raft::entry> fresh, storage::lsn_type at) {
-        raft::log_index const first = fresh.front().index;
-        while (!entries.empty() && entries.back().index >= first) {
-            entries.pop_back();
-            places.pop_back();
-        }
-        // Where nothing is before them, they may belong behind entries whose changes are gone; see `is_whole`.
-        gap_ = gap_ || (!entries.empty() && first != entries.back().index + 1);
-        for (raft::entry& e : fresh) {
-            entries.push_back(std::move(e));
-            places.push_back(at);
-        }
-    }
-
-    bool gap_ = false;
-};
-
 }  // namespace detail
 
 /// The stored log of one replica: a `raft::log_view`, and what `raft::raft_core` is started with. Not for concurrent use, other
@@ -123,30 +70,33 @@ class entry_log {
 public:
     /// Opens the log in `directory`, or begins one there. Throws data_corrupted where something that was acknowledged cannot be
     /// read: such a replica must not take part under its id any more, it might vote against what it has promised.
-    entry_log(Environment& environment, std::string directory, storage::local_log_options options = {})
-        : directory_(std::move(directory)) {
-        detail::log_reading reading;
-        storage::lsn_type first = 0;
+    entry_log(Environment& environment, std::string directory, storage::local_log_options options = {},
+              std::uint64_t cache_bytes = std::uint64_t{64} << 20)
+        : directory_(std::move(directory)), cache_(cache_bytes) {
+        storage::lsn_type first = 0, begin_place = 0;
+        bool has_gap = false;
         try {
             log_.emplace(environment, directory_, options, storage::wherever_it_begins,
                          [&](storage::lsn_type lsn, std::string_view bytes) {
                              if (first == 0) first = lsn;
-                             reading.take(codec::unpack<detail::log_change>(bytes), lsn);
+                             auto change = codec::unpack<detail::log_change>(bytes);
+                             if (change.state) state_ = *change.state;
+                             if (change.begin) {
+                                 begin(*change.begin);
+                                 begin_place = lsn;
+                                 has_gap &= !change.begin->replaces_all;
+                             }
+                             for (raft::entry& e : change.entries) has_gap |= !cache_.append(std::move(e), lsn);
                          });
         } catch (error const& e) {
             if (e.code == errc::data_corrupted) throw_damaged(e.message);
             throw;
         }
         if (first == 0) begin_at_the_beginning();
-        if (!reading.is_whole(first <= 1)) throw_damaged("Changes are missing from its beginning.");
-        state_ = reading.state;
-        if (reading.begin) begin(*reading.begin);
-        std::vector<raft::entry> const entries(reading.entries.begin(), reading.entries.end());
-        cache_.append(entries);
-        places_ = std::move(reading.places);
+        has_gap |= !cache_.slots().empty() && cache_.slots().front().entry.index != first_index();
+        if (has_gap || (begin_place == 0 && first > 1)) throw_damaged("Changes are missing from its beginning.");
         if (state_.commit > last_index()) throw_damaged("It ends before what it knows to be committed.");
-        if (reading.begin)
-            log_->truncate(std::min(reading.begin_place, places_.empty() ? reading.begin_place : places_.front()));
+        if (begin_place != 0) log_->truncate(needed_from(begin_place));
     }
 
     /// Whether nothing was ever stored: a node that has not been told yet which group it is in.
@@ -154,12 +104,36 @@ public:
 
     // ---- raft::log_view ----
 
-    raft::log_index first_index() const { return cache_.first_index(); }
-    raft::log_index last_index() const { return cache_.last_index(); }
-    std::optional<raft::term_number> term(raft::log_index index) const { return cache_.term(index); }
-    std::vector<raft::entry> entries(raft::log_index first, raft::log_index end, std::uint64_t bytes) const {
-        return cache_.entries(first, end, bytes);
+    raft::log_index first_index() const { return before_.index + 1; }
+    raft::log_index last_index() const { return before_.index + cache_.slots().size(); }
+    std::optional<raft::term_number> term(raft::log_index index) const {
+        if (index < before_.index || index > last_index()) return std::nullopt;
+        return index == before_.index ? before_.term : cache_.at(index).entry.term;
     }
+    /// It may read the files, and throw `data_corrupted` or `io_error`.
+    std::vector<raft::entry> entries(raft::log_index first, raft::log_index end, std::uint64_t bytes) const {
+        std::vector<raft::entry> found;
+        if (first < first_index()) return found;
+        PHANTOMDB_ASSERT(end <= last_index() + 1 && first <= end);
+        raft::log_index last_evicted = 0;
+        for (std::uint64_t sum = 0; first + found.size() < end;) {
+            entry_cache::slot const& slot = cache_.at(first + found.size());
+            sum += slot.bytes;
+            if (sum > bytes && !found.empty()) break;
+            found.push_back(slot.entry);
+            if (slot.is_evicted()) last_evicted = slot.entry.index;
+        }
+        if (last_evicted == 0) return found;
+        log_->look_up(cache_.at(first).place, [&](storage::lsn_type place, std::string_view change) {
+            for (raft::entry& e : codec::unpack<detail::log_change>(change).entries) {
+                if (e.index >= first && e.index <= last_evicted && cache_.at(e.index).place == place)
+                    found[e.index - first].data = std::move(e.data);
+            }
+            return place < cache_.at(last_evicted).place;
+        });
+        return found;
+    }
+    std::uint64_t bytes_of(raft::log_index index) const { return cache_.at(index).bytes; }
     /// What was given to `keep_image` last; null before, and where the log begins behind it by now.
     raft::image_ref image() const {
         return image_ != nullptr && image_->id.index + 1 >= first_index() ? image_ : nullptr;
@@ -172,7 +146,8 @@ public:
     /// that has applied so far. Linear in the number of entries before it.
     raft::membership members_at(raft::log_index index) const {
         raft::membership members = members_;
-        for (raft::entry const& e : cache_.entries(first_index(), index + 1, raft::no_limit)) {
+        for (raft::log_index i = first_index(); i <= index; ++i) {
+            raft::entry const& e = cache_.at(i).entry;
             if (e.kind == raft::entry_kind::command) continue;
             auto const change = raft::decode_membership_change(e.data.view());
             if (!change) throw_damaged("Entry " + std::to_string(e.index) + " is not a membership change.");
@@ -184,9 +159,11 @@ public:
     void repeat(raft::log_index from, raft::log_index to, storage::log_reader const& reader) const {
         from = std::max(from, first_index());
         to = std::min(to, last_index());
-        if (from > to) return;
-        for (raft::entry const& e : cache_.entries(from, to + 1, raft::no_limit)) {
-            if (e.kind == raft::entry_kind::command && !e.data.empty()) reader(e.index, e.data.view());
+        while (from <= to) {
+            for (raft::entry const& e : entries(from, to + 1, std::uint64_t{4} << 20)) {
+                if (e.kind == raft::entry_kind::command && !e.data.empty()) reader(e.index, e.data.view());
+                ++from;
+            }
         }
     }
     storage::log_statistics statistics() const { return log_->statistics(); }
@@ -234,12 +211,9 @@ public:
     void take(pending_change one) {
         if (one.what.state) state_ = *one.what.state;
         if (one.what.begin) begin(*one.what.begin);
-        std::vector<raft::entry> const& entries = one.what.entries;
-        if (!entries.empty()) {
-            raft::log_index const first = std::max(entries.front().index, first_index());
-            places_.resize(first - first_index());
-            cache_.append(entries);
-            places_.resize(last_index() + 1 - first_index(), one.at);
+        for (raft::entry& e : one.what.entries) {
+            PHANTOMDB_ASSERT(e.index <= last_index() + 1);
+            if (e.index >= first_index()) cache_.append(std::move(e), one.at);
         }
     }
 
@@ -260,12 +234,12 @@ public:
     pending_change compaction(raft::log_index index) const {
         pending_change made;
         made.what.state = state_;
-        made.what.begin = detail::log_beginning{{*cache_.term(index), index}, members_at(index), false};
+        made.what.begin = detail::log_beginning{{*term(index), index}, members_at(index), false};
         return made;
     }
     storage::lsn_type take_compaction(pending_change one) {
         begin(*one.what.begin);
-        return places_.empty() ? one.at : std::min(one.at, places_.front());
+        return needed_from(one.at);
     }
     void release(storage::lsn_type below) { log_->truncate(below); }
 
@@ -285,15 +259,12 @@ private:
     /// The log begins behind an entry from now on.
     void begin(detail::log_beginning const& at) {
         members_ = at.members;
-        if (at.replaces_all || at.after.index > last_index()) {
-            cache_ = {};
-            cache_.install(std::make_shared<raft::image const>(raft::image{at.after, at.members, {}}));
-            places_.clear();
-            return;
-        }
-        raft::log_index const gone = at.after.index + 1 - first_index();
-        cache_.compact(at.after.index);
-        places_.erase(places_.begin(), places_.begin() + static_cast<std::ptrdiff_t>(gone));
+        before_ = at.after;
+        cache_.drop_up_to(at.replaces_all ? raft::no_limit : at.after.index);
+    }
+
+    storage::lsn_type needed_from(storage::lsn_type begin_place) const {
+        return cache_.slots().empty() ? begin_place : std::min(begin_place, cache_.slots().front().place);
     }
 
     [[noreturn]] void throw_damaged(std::string const& how) const {
@@ -307,8 +278,8 @@ private:
 
     std::string directory_;
     std::optional<storage::local_log<Environment>> log_;
-    raft::memory_log cache_;
-    std::deque<storage::lsn_type> places_;  // by index, from first_index() on: the change that holds an entry
+    entry_cache cache_;
+    raft::entry_id before_;  // This is the last entry that is gone.
     raft::hard_state state_;
     raft::membership members_;  // as of the entry before the first
     raft::image_ref image_;

@@ -228,7 +228,8 @@ private:
 
     std::string carry_out(remote_transaction& one, call_message& m) {
         if (one.id == 0) one.id = shard_.new_transaction_id();
-        if (!one.owner) one.owner = std::make_unique<mvcc::lock_owner>(m.owner != 0 ? m.owner : one.id);
+        if (!one.owner)
+            one.owner = std::make_unique<mvcc::lock_owner>(m.owner != 0 ? m.owner : one.id, shard_.spill_account());
         if (one.parts.size() + m.body.size() > limits_.body_bytes)
             throw error(errc::program_limit_exceeded, "a call from another node is too large");
         one.parts += std::exchange(m.body, {});

@@ -110,6 +110,8 @@ struct replica_options {
     unsigned election_ticks = 10;  ///< a follower that hears nothing for this long, up to twice as long, asks for votes
     std::uint64_t kept_log_bytes = std::uint64_t{64} << 20;  ///< of entries for slow peers, beyond what this node needs
     bool reads_by_lease = false;                             ///< the same on all nodes
+    /// It limits each of these: the entries in memory, those on their way to one follower, and those being applied.
+    std::uint64_t buffer_bytes = std::uint64_t{64} << 20;
     /// Why this node cannot go on with what it has stored; empty: it can. Else that is put aside, and everything comes from the others.
     std::string begins_anew;
     std::chrono::milliseconds resolution_limit{5000};  ///< how long a commit waits for its fate once leadership is lost

@@ -21,7 +21,7 @@ raft::core_options core_options_of(replica_options const& options) {
     made.election_ticks = options.election_ticks;
     if (options.reads_by_lease) made.reads = raft::read_mode::lease;
     made.forward_proposals = false;  // a proposal is only right for who has decided its locks
-    made.max_inflight_bytes = std::uint64_t{64} << 20;
+    made.max_inflight_bytes = made.max_applying_bytes = options.buffer_bytes;
     return made;
 }
 
@@ -128,7 +128,7 @@ void replica::state::open(storage::lsn_type applied) {
         if (node != said.node) self_.peers.try_emplace(node).first->second.address = address;
     }
     options.cluster.node = self_.node;
-    log_.emplace(environment_, log_place, options.log);
+    log_.emplace(environment_, log_place, options.log, options.buffer_bytes);
     if (log_->empty() && !said.peers.empty() && !self_.joins) {
         // The first members begin with the same entry, which stands for an empty database.
         raft::membership members;

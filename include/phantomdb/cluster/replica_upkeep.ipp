@@ -37,9 +37,7 @@ void replica::state::compact(std::unique_lock<std::mutex>& hold) {
     std::uint64_t kept = 0;
     raft::log_index keep_from = end + 1;
     while (keep_from > log_->first_index() && kept < options.kept_log_bytes) {
-        auto const one = log_->entries(keep_from - 1, keep_from, raft::no_limit);
-        kept += raft::size_of(one);
-        --keep_from;
+        kept += log_->bytes_of(--keep_from);
     }
     if (keep_from <= log_->first_index()) return;
     auto const was_busy_until = std::exchange(busy_until_, busy_until_.value_or(clock::now() + patience(0)));

@@ -91,8 +91,10 @@ public:
 private:
     /// A copy of what the leader's table has for this transaction, step for step, so that marks mean the same in both.
     struct held_locks {
+        explicit held_locks(storage::spill_account* account) : owner(0, account) {}
+
         mvcc::lock_table table;
-        mvcc::lock_owner owner{0};
+        mvcc::lock_owner owner;
     };
 
     coordinator::call_options options(mvcc::interrupt const* cancel = nullptr) const {
@@ -119,7 +121,7 @@ private:
         try {
             catch_up(reply);
             auto const granted = codec::unpack<std::uint64_t>(reply.body);
-            if (!held_) held_ = std::make_unique<held_locks>();
+            if (!held_) held_ = std::make_unique<held_locks>(spill);
             for (std::size_t i = 0; i < granted; ++i) {
                 auto const& [key, mode] = wanted.wanted.at(i);
                 held_->table.acquire(held_->owner, key, mode, mvcc::lock_wait::skip);

@@ -59,6 +59,17 @@ concept environment = requires(E& e, std::string const& path, open_mode mode, st
     e.fill_random(bytes);  // fit for keys and salts
 };
 
+/// Call it after each write to a large file that is synced later. Syncs of the WAL would otherwise queue behind all of
+/// that data at once.
+template <random_access_file File>
+void pace_writeback([[maybe_unused]] File& file, [[maybe_unused]] std::uint64_t earlier_bytes,
+                    [[maybe_unused]] std::uint64_t bytes) {
+    if constexpr (requires { file.start_writeback(); }) {
+        constexpr std::uint64_t step_bytes = std::uint64_t{4} << 20;
+        if (earlier_bytes / step_bytes != (earlier_bytes + bytes) / step_bytes) file.start_writeback();
+    }
+}
+
 inline std::string join(std::string_view directory, std::string_view name) {
     std::string path(directory);
     if (!path.empty() && path.back() != '/') path += '/';

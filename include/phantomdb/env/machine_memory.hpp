@@ -69,10 +69,23 @@ inline std::int64_t cgroup_memory_limit(std::string const& root = {}) {
     return least;
 }
 
+/// Returns the resident size of this process, or 0 if the system does not report it.
+inline std::int64_t resident_memory() {
+    std::ifstream status("/proc/self/status");
+    for (std::string word; status >> word;) {
+        if (std::int64_t kilobytes = 0; word == "VmRSS:" && status >> kilobytes) return kilobytes << 10;
+    }
+    return 0;
+}
+
 /// Returns the bytes of the machine or, where that is less, of the container or service.
 inline std::int64_t machine_memory() {
+#if defined(_WIN32)
+    return std::int64_t{4} << 30;  // The library does not include <windows.h>, so it assumes a small machine.
+#else
     return std::min<std::int64_t>(std::int64_t{::sysconf(_SC_PHYS_PAGES)} * ::sysconf(_SC_PAGESIZE),
                                   cgroup_memory_limit());
+#endif
 }
 
 }  // namespace phantomdb::env

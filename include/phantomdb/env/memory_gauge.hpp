@@ -53,6 +53,9 @@ public:
         give(bytes);
         return false;
     }
+    /// Counts pages that do not come from `operator new`; `bytes` is negative when they are freed. They belong to no statement.
+    static void count_pages(std::int64_t bytes) noexcept { total_.fetch_add(bytes, std::memory_order_relaxed); }
+
     static void give(std::int64_t bytes) noexcept {
         mine_.uncounted -= bytes;
         if (mine_.uncounted <= -step_bytes) [[unlikely]]

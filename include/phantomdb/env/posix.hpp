@@ -74,6 +74,17 @@ public:
         }
     }
 
+#if defined(__linux__)
+    // These two are advice, so a failure costs only speed.
+
+    /// Starts to read a range into the system's cache.
+    void read_ahead(std::uint64_t offset, std::uint64_t bytes) const {
+        ::posix_fadvise(descriptor_, static_cast<off_t>(offset), static_cast<off_t>(bytes), POSIX_FADV_WILLNEED);
+    }
+    /// Starts to write the file's dirty pages, so that a later sync does not occupy the disk for long.
+    void start_writeback() { ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE); }
+#endif
+
     void sync() {
 #if defined(__APPLE__)
         if (detail::sync_fully(descriptor_) != 0) throw_system_error("sync file", path_);

@@ -21,3 +21,17 @@
 
 #include <concepts>
 #include <cstdint>
+
+namespace phantomdb::exec {
+
+/// The `Overflow` of a join that keeps its right side in memory, whatever its size.
+struct no_overflow {
+    static constexpr bool can_spill = false;
+
+    template <class Context>
+    static constexpr no_overflow make(Context&) {
+        return {};
+    }
+};
+
+}  // namespace phantomdb::exec

@@ -1,15 +1,9 @@
-/// @file Defines `window_partition`, which computes frames and window functions for SQL and for typed queries.
-///
-/// 1. The operator keeps all rows, and sorts an entry for each by its partition and order keys.
-/// 2. The frame of a row is a run [start, end) of its partition, less what the frame excludes.
-/// 3. An aggregate whose frames only grow at the end is computed incrementally.
-/// 4. A sliding frame is split in two. The front part has a state for each of its suffixes, and the back part one state
-///    that grows, so a result merges two states. When the front part is used up, the whole frame becomes the new one.
-///    Each row is thus added at most twice. This needs an associative aggregate; others are recomputed for each frame.
+/// @file Defines `window_partition`, a partition in memory with the frames of all its rows (exec/window_frames.hpp).
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/exec/window_frames.hpp>
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/query/ir.hpp>
 
@@ -54,17 +48,9 @@ constexpr bool merges_exactly(aggregate_id id) {
 /// One partition with the frames of its rows. It borrows the entries.
 class window_partition {
 public:
-    /// The numbered states of an aggregate, which belong to the operator. There are none at first.
-    struct accumulator {
-        /// Empties a state, or creates it if its number is the next unused one.
-        function_ref<void(std::size_t state)> restart;
-        function_ref<void(std::size_t state, std::size_t row)> add;
-        function_ref<void(std::size_t into, std::size_t from)> merge;
-        function_ref<nullable_datum(std::size_t state)> finish;
-        bool may_merge = false;
-    };
-    /// Returns an argument of a call, given a row number and the argument's ordinal.
-    using argument_reader = function_ref<nullable_datum(std::size_t, std::size_t)>;
+    /// Both get the numbers under which the operator keeps its rows.
+    using accumulator = window_accumulator;
+    using argument_reader = window_argument_reader;
 
     window_partition(array_view<window_entry> entries, query::frame const& frame, frame_offsets const& offsets);
 
@@ -74,13 +60,8 @@ public:
     void aggregate(call_context const& call, accumulator const& states, std::vector<nullable_datum>& out) const;
 
 private:
-    /// Returns what is left of a frame: the rows before the excluded ones, the row itself, and those behind them.
-    std::array<std::pair<std::size_t, std::size_t>, 3> runs(std::size_t i) const;
-
     array_view<window_entry> entries_;
-    query::frame_exclusion exclusion_;
-    /// For each entry: its peers [first, last), the number of that group, and its frame [start, end).
-    std::vector<std::size_t> peer_first_, peer_last_, group_, start_, end_;
+    std::vector<window_position> positions_;
 };
 
 }  // namespace phantomdb::exec

@@ -14,6 +14,10 @@ namespace phantomdb {
 struct format_settings;  // value/text_io.hpp
 }
 
+namespace phantomdb::storage {
+struct spill_account;
+}
+
 namespace phantomdb::exec {
 
 class system_services;  // functions/system_services.hpp
@@ -60,6 +64,7 @@ struct session_facts {
     std::string version = "PostgreSQL 15.8 (PhantomDB)";
     std::string_view client_encoding = "UTF8";
     std::int32_t process_id = 0;
+    storage::spill_account* spill = nullptr;  ///< Without it, operators keep everything in memory.
 };
 
 /// The surroundings of a call. One per running statement and thread; text results live in `memory`, which the executor

@@ -63,8 +63,11 @@ void heed_prepared_transactions(data_directory::engine& parts) {
 
 void finish_prepared_transaction(data_directory::engine& parts, std::string_view name, bool commits,
                                  function_ref<void(mvcc::held_label const&)> permit) {
+    // The limits of the settings must not refuse a transaction that is already prepared.
+    storage::spill_account const* const limited = parts.shard->spill_account();
+    auto const account = limited != nullptr ? std::make_shared<storage::spill_account>(limited->space) : nullptr;
     // Before the claim: if another node leads in between, this commit is refused.
-    exec::sql_transaction outcome = parts.begin({});
+    exec::sql_transaction outcome = parts.begin({.spill = account.get()});
     auto claim = parts.shard->held().take(name);
     permit(claim.label());
     outcome.refresh_snapshot();
@@ -72,6 +75,7 @@ void finish_prepared_transaction(data_directory::engine& parts, std::string_view
     if (commits) effects = detail::write_again(detail::held_writes(outcome.view(), name), outcome);
     outcome.erase(mvcc::held_label_key(name));
     outcome.erase(mvcc::held_content_key(name));
+    auto const staged = outcome.stage();
     auto const commit = [&] {
         outcome.commit();
         claim.remove();

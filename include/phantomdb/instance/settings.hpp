@@ -144,6 +144,7 @@ public:
         named_encoding client_encoding{"UTF8"};
         std::vector<std::string> search_path;
         std::int64_t statement_timeout_ms = 0, lock_timeout_ms = 0;
+        std::int64_t work_memory_kb = 4096, operator_memory_kb = 0, temp_file_limit_kb = -1, logged_temp_file_kb = -1;
         std::int64_t idle_session_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
         std::int64_t log_min_duration_ms = -1;
         std::int64_t slow_plan_ms = 100, logged_plan_ms = -1, deadlock_timeout_ms = 1000;

@@ -597,6 +597,14 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.slow_plan_ms = std::stoll(now);
     } else if (key == "auto_explain.log_min_duration") {
         active_.logged_plan_ms = std::stoll(now);
+    } else if (key == "work_mem") {
+        active_.work_memory_kb = std::stoll(now);
+    } else if (key == "phantomdb.operator_memory") {
+        active_.operator_memory_kb = std::stoll(now);
+    } else if (key == "temp_file_limit") {
+        active_.temp_file_limit_kb = std::stoll(now);
+    } else if (key == "log_temp_files") {
+        active_.logged_temp_file_kb = std::stoll(now);
     } else if (key == "deadlock_timeout") {
         active_.deadlock_timeout_ms = std::stoll(now);
     } else if (key == "phantomdb.track_statements") {

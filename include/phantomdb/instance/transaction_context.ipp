@@ -4,6 +4,7 @@
 #include <phantomdb/instance/transaction_context.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/table/definition_locks.hpp>
+#include <phantomdb/table/index/unfinished_indexes.hpp>
 #include <phantomdb/table/remote_counters.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
@@ -57,6 +58,7 @@ void transaction_context::lock_for_definition(schema::object_id table) {
     auto const settle = [&] { transaction->settle(storage::object_prefix(table)); };
     if (!exclusive.insert(table).second) return settle();
     try {
+        transaction->lock(exec::concurrent_build_lock_key(table), mvcc::lock_mode::key_share);
         transaction->lock(exec::table_lock_key(table));
         settle();
         if (edit) transaction->lock(exec::object_lock_key(table));
@@ -129,6 +131,7 @@ void transaction_context::write_sequences() {
 }
 
 void transaction_context::commit() {
+    auto const staged = transaction->stage();
     if (defers_locks_) {
         data_directory::engine::unlocked_commit const counted(directory_);
         if (!directory_.definitions_can_change.load()) return static_cast<void>(transaction->commit());

@@ -13,6 +13,7 @@
 #include <phantomdb/env/environment.hpp>
 #include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
+#include <phantomdb/mvcc/key_watch.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/mvcc/store_filter.hpp>
@@ -91,6 +92,8 @@ public:
         PHANTOMDB_ASSERT(lsn > store_.applied() && lsn >= reader.lsn());
         auto const install = [&] {
             history_.forget_up_to(lsn);
+            for (key_watch* const watch : watches_) watch->lose_track();
+            staged_until_ = unbounded;
             storage::write_batch batch;
             if constexpr (requires { store_.whereabouts(); }) {
                 auto const known = store_.whereabouts();
@@ -109,6 +112,7 @@ public:
             if (filter_ != nullptr) filter_->publish_image(lsn);
             else store_.publish(lsn);
             queue_.begin_behind(lsn);
+            find_staged();
         };
         try {
             around([](std::string_view) { return true; }, install);
@@ -121,8 +125,19 @@ public:
     [[nodiscard]] std::unique_lock<std::mutex> pause() { return std::unique_lock(mutex_); }
 
     row_history& history() { return history_; }
+    /// The caller keeps a `pause` while it uses the list.
+    std::vector<key_watch*>& watches() { return watches_; }
+
+    /// Returns whether the snapshot at `lsn`, which the caller has already taken, may have a staged commit's record.
+    bool may_have_staged(storage::lsn_type lsn = unbounded - 1) const { return lsn < staged_until_.load(); }
+    /// Must be called once the store is open and recovered.
+    void find_staged() {
+        staged_until_ = staging::has_commit_records(store_.snapshot()) ? unbounded : store_.applied();
+    }
 
 private:
+    static constexpr storage::lsn_type unbounded = ~storage::lsn_type{0};
+
     void around(std::function<bool(std::string_view)> const& changes, std::function<void()> const& apply) {
         if (around_foreign_) around_foreign_(changes, apply);
         else apply();
@@ -157,7 +172,17 @@ private:
 
     /// Makes a group visible in one step where the store can.
     void apply(std::vector<queued_commit> const& group) {
-        for (queued_commit const& commit : group) history_.record(*commit.batch, commit.lsn);
+        bool may_end_staged = false;
+        for (queued_commit const& commit : group) {
+            staging::batch_role const role = staging::role_of(*commit.batch);
+            if (role == staging::batch_role::commit_record) staged_until_ = unbounded;
+            if (role == staging::batch_role::invisible) {
+                may_end_staged = true;
+                continue;
+            }
+            history_.record(*commit.batch, commit.lsn);
+            for (key_watch* const watch : watches_) watch->record(*commit.batch);
+        }
         if (filter_ != nullptr) {
             for (queued_commit const& commit : group) filter_->add(commit.batch, commit.lsn);
             filter_->publish(group.back().lsn);
@@ -167,6 +192,7 @@ private:
         } else {
             for (queued_commit const& commit : group) store_.apply(*commit.batch, commit.lsn);
         }
+        if (may_end_staged && may_have_staged()) find_staged();
     }
 
     Store& store_;
@@ -176,6 +202,8 @@ private:
     foreign_listener const around_foreign_;
     std::mutex mutex_;
     row_history history_;
+    std::vector<key_watch*> watches_;
+    std::atomic<storage::lsn_type> staged_until_{0};
 };
 
 }  // namespace phantomdb::mvcc

@@ -16,6 +16,7 @@
 #include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
+#include <phantomdb/mvcc/staging/records.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
 #include <algorithm>
@@ -74,7 +75,9 @@ public:
         if (reads != nullptr) validate(*reads, snapshot, *batch);
         commits_.push_back({0, batch, std::move(added)});  // needs memory, so before the log has it
         try {
-            return commits_.back().lsn = append();
+            storage::lsn_type const lsn = commits_.back().lsn = append();
+            if (lsn == 0) commits_.pop_back();  // The commit has withdrawn.
+            return lsn;
         } catch (...) {
             commits_.pop_back();
             throw;
@@ -140,6 +143,14 @@ public:
         applied_ = std::max(applied_, lsn);
         forget_old_commits();
     }
+    /// Drops an applied commit that SERIALIZABLE transactions need not be validated against.
+    void forget(storage::write_batch const& batch) {
+        std::lock_guard const hold(mutex_);
+        auto const commit = std::find_if(commits_.rbegin(), commits_.rend(),
+                                         [&](queued_commit const& c) { return c.batch.get() == &batch; });
+        if (commit != commits_.rend()) commits_.erase(std::next(commit).base());
+    }
+
     /// The store has thrown the exception that is being handled, and lacks commits that the log has. What comes behind them must not
     /// be applied, so from now on this throws, and so does who commits or applies, until the database is opened again.
     [[noreturn]] void store_failed() {
@@ -161,6 +172,7 @@ private:
     }
     void refuse_if_read(read_set const& reads, storage::write_batch const& writes, char const* detail,
                         std::vector<std::string> const* added = nullptr) {
+        if (staging::role_of(writes) == staging::batch_role::invisible) return;
         bool is_exempt = false;
         auto const refuse_if = [&](bool was_read) {
             if (!was_read || is_exempt) return;
@@ -176,8 +188,11 @@ private:
             bool const is_added = added != nullptr && std::binary_search(added->begin(), added->end(), key);
             refuse_if(is_added ? reads.minds_addition(key) : reads.contains(key));
         };
-        writes.for_each(check, check,
-                        [&](std::string_view from, std::string_view to) { refuse_if(reads.overlaps(from, to)); });
+        auto const check_span = [&](std::string_view from, std::string_view to) {
+            refuse_if(reads.overlaps(from, to));
+        };
+        writes.for_each(check, check, check_span);
+        staging::for_each_staged_range(writes, check_span);
     }
 
     static bool only_packs_postings(storage::write_batch const& writes) {

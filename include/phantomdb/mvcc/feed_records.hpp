@@ -24,6 +24,8 @@
 namespace phantomdb::mvcc {
 
 inline constexpr std::uint32_t feed_records_id = 11;
+/// The commit record of a staged commit (mvcc/staging/records.hpp) gets the time for the keys in its blocks.
+inline constexpr std::uint32_t staged_commits_id = 15;
 
 /// Rises with every commit that is stamped, in the order of the log, whatever the machine's clock does.
 using commit_time = std::uint64_t;
@@ -74,6 +76,29 @@ commit_time newest_commit_time(Snapshot const& snapshot) {
     return stored ? load_big_endian<commit_time>(stored->value) : 0;
 }
 
+/// Returns whether a time follows the prefix of `key`.
+inline bool is_keyed_by_time(std::string_view key) {
+    if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return false;
+    auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
+    return part == feed_part::changes || part == feed_part::erasures || part == feed_part::history ||
+           part == feed_part::retired;
+}
+
+/// Returns the place in `key` or `value` where a put has `unstamped` as its time, or null.
+inline char const* unstamped_place(std::string_view key, std::string_view value) {
+    std::string_view place = value;
+    if (is_keyed_by_time(key)) {
+        place = key.substr(feed_prefix_bytes);
+    } else if (is_feed_key(key) && key.size() >= feed_prefix_bytes) {
+        auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
+        if (part != feed_part::clock && part != feed_part::versions) return nullptr;
+    } else if (key.size() < sizeof staged_commits_id || load_big_endian<std::uint32_t>(key) != staged_commits_id) {
+        return nullptr;
+    }
+    return place.size() >= sizeof unstamped && load_big_endian<commit_time>(place) == unstamped ? place.data()
+                                                                                                : nullptr;
+}
+
 /// The places of a batch that wait for its time. Finding them takes as long as the batch is; `write` is quick, for under a lock.
 class stamp_places {
 public:
@@ -83,14 +108,8 @@ public:
         std::string const blank(sizeof(commit_time), '\xff');
         batch.put(feed_prefix(0, feed_part::clock), blank);
         auto const note = [&](std::string_view key, std::string_view value) {
-            if (!is_feed_key(key) || key.size() < feed_prefix_bytes) return;
-            auto const part = static_cast<feed_part>(key[feed_prefix_bytes - 1]);
-            bool const is_by_time = part == feed_part::changes || part == feed_part::erasures ||
-                                    part == feed_part::history || part == feed_part::retired;
-            if (!is_by_time && part != feed_part::clock && part != feed_part::versions) return;
-            std::string_view const place = is_by_time ? key.substr(feed_prefix_bytes) : value;
-            if (place.starts_with(blank))
-                offsets_.push_back(static_cast<std::size_t>(place.data() - batch.bytes().data()));
+            if (char const* const place = unstamped_place(key, value))
+                offsets_.push_back(static_cast<std::size_t>(place - batch.bytes().data()));
         };
         batch.for_each(note, [](std::string_view) {}, [](std::string_view, std::string_view) {});
     }

@@ -100,6 +100,7 @@ public:
     virtual void watch(loss_listener& listener, std::uint64_t owner) = 0;
 
     time_limit patience{};
+    storage::spill_account* spill = nullptr;  ///< It serves the copy of the locks that the link keeps.
     std::unique_ptr<link_attachment> attachment;
 };
 

@@ -11,6 +11,8 @@
 /// 4. A release grants from the front of the queue until the first request that still conflicts.
 /// 5. An interval lock (mvcc/interval_set.hpp) is always exclusive, and conflicts with the overlapping intervals of
 ///    other transactions. A request waits in the queue of one of those at a time, and then searches again.
+/// 6. A transaction with many locks records further row locks in its own `bulk_locks`, which every request searches.
+///    Such a lock gets an entry only when a request has to wait for it, or when its owner meets an entry for the key.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
@@ -18,9 +20,9 @@
 #include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/mvcc/interval_set.hpp>
+#include <phantomdb/mvcc/lock_owner.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
-#include <boost/container/small_vector.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include <algorithm>
@@ -50,58 +52,6 @@ constexpr bool conflicts(lock_mode a, lock_mode b) {
     }
 }
 
-class lock_table;
-
-/// Tells threads apart, also from those that have ended: the system uses its own numbers again.
-inline std::uint64_t thread_number() {
-    static constinit std::atomic<std::uint64_t> last{0};
-    thread_local constinit std::uint64_t mine = 0;
-    if (mine == 0) [[unlikely]]
-        mine = last.fetch_add(1, std::memory_order_relaxed) + 1;
-    return mine;
-}
-
-/// The locks of one transaction. Used by the transaction's thread; its fields belong to the table.
-class lock_owner {
-public:
-    explicit lock_owner(std::uint64_t id) : id_(id) {}
-    lock_owner(lock_owner const&) = delete;
-    lock_owner& operator=(lock_owner const&) = delete;
-    std::uint64_t id() const { return id_; }
-    /// How many it has taken, or made stronger, and holds; as a mark for `release_since`.
-    std::size_t locks() const { return held_.size(); }
-
-private:
-    friend class lock_table;
-    struct entry;
-    struct step {
-        entry* lock;
-        bool was_held;
-        lock_mode before{};  // where it was held: as what, before this step made it stronger
-    };
-
-    std::uint64_t id_;
-    std::vector<step> held_;      // in the order in which they were taken
-    entry* waits_for_ = nullptr;  // set while queued
-    lock_mode wanted_{};
-    std::chrono::system_clock::time_point waits_since_;
-    std::uint64_t search_ = 0;  // the last deadlock search that came by
-    std::uint64_t thread_ = 0;  // that has taken its last lock, or waits
-    std::condition_variable granted_;
-};
-
-struct lock_owner::entry {
-    struct holder {
-        lock_owner* owner;
-        lock_mode mode;
-    };
-    std::string key;
-    std::size_t hash = 0;  // of the key
-    using holder_list = boost::container::small_vector<holder, 1>;
-    holder_list holders;
-    std::vector<lock_owner*> queue;
-};
-
 /// Thread-safe. A grant that need not wait costs one hash table operation.
 class lock_table {
 public:
@@ -120,9 +70,14 @@ public:
     /// Throws deadlock_detected, lock_not_available (nowait, or after `timeout` where that is not 0), query_canceled.
     bool acquire(lock_owner& owner, std::string_view key, lock_mode mode, lock_wait wait,
                  std::chrono::milliseconds timeout = {}, interrupt const* cancel = nullptr) {
+        if (owner.steps_ >= least_bulk_locks) [[unlikely]]
+            make_room(owner);
         std::unique_lock hold(mutex_);
         if (is_interval_key(key)) [[unlikely]]
             return acquire_interval(hold, owner, key, wait, timeout, cancel);
+        if (!bulk_owners_.empty()) [[unlikely]] {
+            if (auto const is_granted = acquire_in_bulk(owner, key, mode, wait)) return *is_granted;
+        }
         return acquire_entry(hold, owner, entry_of(key), mode, wait, timeout, cancel);
     }
 
@@ -163,22 +118,31 @@ public:
         for (auto const& step : owner.held_) {
             if (!step.was_held) locks.emplace_back(step.lock->key, holder_of(*step.lock, owner)->mode);
         }
+        if (owner.bulk_ != nullptr) {
+            owner.bulk_->for_each([&](std::string_view key, lock_mode mode) {
+                if (!is_holder(find_entry(key), owner)) locks.emplace_back(key, mode);
+            });
+        }
         return locks;
     }
 
     /// Whether `owner` holds `mode` or more on `key`.
     bool holds(lock_owner const& owner, std::string_view key, lock_mode mode) const {
         std::lock_guard const hold(mutex_);
-        auto const at = entries_.find(hashed_key(key));
-        if (at == entries_.end()) return false;
-        return std::any_of(at->lock->holders.begin(), at->lock->holders.end(),
-                           [&](auto const& h) { return h.owner == &owner && h.mode >= mode; });
+        if (entry* const e = find_entry(key); is_holder(e, owner)) return holder_of(*e, owner)->mode >= mode;
+        if (owner.bulk_ == nullptr) return false;
+        bulk_locks::step_list const steps = owner.bulk_->find(key);
+        return !steps.empty() && steps.mode() >= mode;
     }
 
     /// Gives back everything `owner` holds. O(locks held), and the waiters granted.
     void release_all(lock_owner& owner) {
-        if (owner.held_.empty()) return;
+        if (owner.steps_ == 0) return;
+        std::unique_ptr<bulk_locks> discarded;  // Its file is removed after the mutex is released.
         std::lock_guard const hold(mutex_);
+        if (owner.bulk_ != nullptr) [[unlikely]]
+            discarded = end_bulk(owner);
+        owner.steps_ = 0;
         if (!intervals_.empty()) [[unlikely]]
             intervals_.erase(&owner);
         for (auto const& step : owner.held_) {
@@ -192,9 +156,15 @@ public:
     /// Gives back what `owner` has taken since it held `mark` of them (`lock_owner::locks`), and makes weaker again what it has made
     /// stronger since.
     void release_since(lock_owner& owner, std::size_t mark) {
-        if (owner.held_.size() <= mark) return;
+        if (owner.steps_ <= mark) return;
+        std::unique_ptr<bulk_locks> discarded;
         std::lock_guard const hold(mutex_);
-        while (owner.held_.size() > mark) {
+        if (owner.bulk_ != nullptr) {
+            owner.bulk_->release_since(mark, owner.steps_);
+            if (owner.bulk_->empty()) discarded = end_bulk(owner);
+        }
+        owner.steps_ = mark;
+        while (!owner.held_.empty() && owner.held_.back().number >= mark) {
             auto const step = owner.held_.back();
             owner.held_.pop_back();
             if (!step.was_held) {
@@ -207,7 +177,7 @@ public:
         }
     }
 
-    /// Keys locked now.
+    /// Keys locked now, without those in `bulk_locks`.
     std::size_t locked_keys() const {
         std::lock_guard const hold(mutex_);
         return entries_.size();
@@ -299,6 +269,25 @@ private:
         }
     };
 
+    // ---- large transactions, in lock_table_bulk.ipp ----
+
+    static constexpr std::size_t least_bulk_locks = 16, most_entries_of_owner = 8192;
+
+    /// Starts the owner's `bulk_locks` or lets them spill, if either is due. The caller does not hold the mutex.
+    void make_room(lock_owner& owner);
+    std::unique_ptr<bulk_locks> end_bulk(lock_owner& owner) noexcept;
+    /// Returns nothing if the key's entry has to decide. That entry then has all holders that matter to the request.
+    std::optional<bool> acquire_in_bulk(lock_owner& owner, std::string_view key, lock_mode mode, lock_wait wait);
+    entry& materialize(lock_owner& holder, std::string_view key, bulk_locks::step_list const& steps);
+
+    entry* find_entry(std::string_view key) const {
+        auto const at = entries_.find(hashed_key(key));
+        return at != entries_.end() ? at->lock.get() : nullptr;
+    }
+    static bool is_holder(entry* e, lock_owner const& owner) {
+        return e != nullptr && holder_of(*e, owner) != e->holders.end();
+    }
+
     entry& entry_of(std::string_view key) {
         hashed_key const wanted(key);
         if (auto const at = entries_.find(wanted); at != entries_.end()) return *at->lock;
@@ -354,9 +343,10 @@ private:
                                             interrupt const* cancel) {
         while (entry* const blocker = overlapping_entry(owner, lock_interval::of(key))) {
             // The weakest mode wakes all waiters together, because they need not overlap each other.
-            std::size_t const mark = owner.held_.size();
+            std::size_t const mark = owner.steps_;
             auto const give_back = [&] {
-                if (owner.held_.size() == mark) return;
+                if (owner.steps_ == mark) return;
+                --owner.steps_;
                 owner.held_.pop_back();
                 give_up(owner, *blocker);
             };
@@ -366,7 +356,7 @@ private:
                 give_back();
                 throw;
             }
-            if (owner.held_.size() == mark) throw leadership_lost();  // A restored lock was imposed beside its own.
+            if (owner.steps_ == mark) throw leadership_lost();  // A restored lock was imposed beside its own.
             give_back();
         }
         owner.thread_ = thread_number();
@@ -437,11 +427,11 @@ private:
 
     static void grant(entry& e, lock_owner& owner, lock_mode mode) {
         if (auto const mine = holder_of(e, owner); mine != e.holders.end()) {
-            owner.held_.push_back({&e, true, std::exchange(mine->mode, mode)});
+            owner.held_.push_back({&e, owner.steps_++, true, std::exchange(mine->mode, mode)});
             return;
         }
         e.holders.push_back({&owner, mode});
-        owner.held_.push_back({&e, false});
+        owner.held_.push_back({&e, owner.steps_++, false});
     }
 
     void give_up(lock_owner& owner, entry& e) {
@@ -582,7 +572,7 @@ private:
     mutable std::mutex mutex_;
     boost::unordered_flat_set<slot, slot_hash, same_key> entries_;
     std::map<lock_owner const*, interval_set, owner_order> intervals_;
-    std::vector<lock_owner*> waiters_;
+    std::vector<lock_owner*> waiters_, bulk_owners_;
     std::uint64_t deadlocks_ = 0, breaks_ = 0;
     std::uint64_t search_ = 0;  // number of the deadlock search under way
 };

@@ -7,6 +7,10 @@
 #include <exception>
 #include <string_view>
 
+namespace phantomdb::storage {
+struct spill_account;
+}
+
 namespace phantomdb::mvcc {
 
 class interrupt;
@@ -33,9 +37,10 @@ struct transaction_options {
     bool read_only = false;      ///< `put`, `erase` are refused with 25006
     bool synchronous = true;     ///< false: `commit` returns before the log is synced; a crash may lose it
     bool may_be_remote = false;  ///< on a node that does not lead, it locks and commits through the one that does
-    std::uint32_t leader_timeout_ms = 0;  ///< how long it waits for that one; 0: the node's default
-    time_limit lock_timeout{};            ///< 0: wait for ever
-    interrupt* cancel = nullptr;          ///< looked at while waiting; outlives the transaction
+    std::uint32_t leader_timeout_ms = 0;      ///< how long it waits for that one; 0: the node's default
+    time_limit lock_timeout{};                ///< 0: wait for ever
+    interrupt* cancel = nullptr;              ///< looked at while waiting; outlives the transaction
+    storage::spill_account* spill = nullptr;  ///< It outlives the transaction. Null means the account of the shard.
 };
 
 /// Thrown by `transaction::lock_row` under READ COMMITTED when the row has changed since the statement's snapshot.

@@ -114,7 +114,7 @@ private:
 
 /// Reads the entries of a span in rising (or, `Forward` false, falling) order of their keys, own writes merged in.
 /// What a call gives out is borrowed until the next call. It comes from at most one step of the store's cursor, which may give
-/// up a page when it moves on; own writes lie in memory, and stay.
+/// up a page when it moves on; own writes are copied if they have spilled.
 template <storage::ordered_store Store, bool Forward>
 class view_scan {
 public:
@@ -138,7 +138,8 @@ public:
     std::size_t next_chunk(std::span<storage::slice> out) {
         std::size_t n = 0;
         bool stored = false;  // `out` has entries of the store: its cursor must stay where it is
-        while (n < out.size()) {
+        own_.end_loans();
+        while (n < out.size() && (n == 0 || !own_.has_lent_much())) {
             if (!own_in_span()) {
                 if (!stored) n += take_stored(out.subspan(n), end_of_span());
                 break;
@@ -161,7 +162,7 @@ public:
                     step(base_);
                 }
             }
-            if (shows_value(own_.lsn(), base_snapshot_, own_.key())) out[n++] = {own_.key(), own_.value()};
+            if (shows_value(own_.lsn(), base_snapshot_, own_.key())) out[n++] = own_.lend();
             step(own_);
         }
         if (reads_ != nullptr) remember(n > 0 ? out[n - 1].key : std::string_view(), n == 0);
@@ -338,8 +339,11 @@ public:
         return {base_, own_, from, to, reads_};
     }
 
-    /// Whether own writes make any key of [from, to) differ from the snapshot; `to` is not empty. O(log n + erased spans).
-    bool has_own_writes(std::string_view from, std::string_view to) const {
+    /// Whether own writes or a staged commit may make a key of [from, to) differ from what the nodes store. `to` is not empty.
+    bool has_unstored_writes(std::string_view from, std::string_view to) const {
+        if constexpr (requires { base_.routed(); }) {
+            if (base_.routed() != nullptr && base_.routed()->has_staged_writes(from, to)) return true;
+        }
         if (!own_) return false;
         auto const overlaps = [&](auto const& span) { return span.from < to && (span.to.empty() || from < span.to); };
         if (own_.erased() != nullptr && std::ranges::any_of(own_.erased()->spans(), overlaps)) return true;

@@ -8,6 +8,8 @@
 ///    done (`applier`).
 /// 4. Row locks are released, the caller gets its answer.
 ///
+/// A large transaction commits as many such commits: see staging/records.hpp.
+///
 /// In the background (`background_work`): checkpoints, so that the log below them can go (`checkpointer`); what the store has to tidy
 /// up (`store_maintenance`); and moving objects whose engine the store may choose (`engine_moves`).
 ///
@@ -33,12 +35,14 @@
 #include <phantomdb/mvcc/feed_clock.hpp>
 #include <phantomdb/mvcc/held_transactions.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
+#include <phantomdb/mvcc/staging/merger.hpp>
 #include <phantomdb/mvcc/store_maintenance.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/mvcc/transaction.hpp>
 #include <phantomdb/storage/any_log.hpp>
 #include <phantomdb/storage/local_log.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
+#include <phantomdb/storage/spill/spill_folder.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -118,7 +122,9 @@ public:
     void maintain() {
         if (options_.in_memory) return;
         auto const one = maintenance_.turn();
-        if constexpr (in_files) maintenance_.catch_up();
+        do {
+            if constexpr (in_files) maintenance_.catch_up();
+        } while (stages && is_writer() && !background_.is_stopping() && merger_.step(epoch()));
         if constexpr (has_engines) {
             if (moves_online())
                 moves_.follow_advice(environment_.steady_now(), [this] { return background_.is_stopping(); });
@@ -163,7 +169,7 @@ public:
         }
         background_.wake();  // a checkpoint may be due by now
         if constexpr (requires { log_->keep_spares(std::size_t{}); })
-            log_->keep_spares(tuning.recycle_log ? storage::local_log_options{}.recycled_segments : 0);
+            log_->keep_spares(tuning.recycle_log ? tuning.recycled_segments : 0);
     }
 
     /// How many checkpoints the store has seen: what commits before one have replaced, the one after it does not keep.
@@ -220,10 +226,21 @@ public:
     // ---- transaction_host ----
 
     typename Store::snapshot_type newest() const override {
-        return filter_ == nullptr ? store_.snapshot() : filter_->snapshot();
+        auto snapshot = filter_ == nullptr ? store_.snapshot() : filter_->snapshot();
+        if (applier_.may_have_staged(snapshot.lsn())) [[unlikely]]
+            add_overlay(snapshot);
+        return snapshot;
     }
     lock_table& locks() override { return locks_; }
     row_history& history() override { return applier_.history(); }
+    storage::spill_account* spill_account() override { return spill_account_.get(); }
+    bool can_stage() const override {
+        return stages && !options_.in_memory && (!options_.may_stage || options_.may_stage());
+    }
+    void finish_staged(std::uint64_t id) noexcept override {
+        if (is_writer()) merger_.finish(id, epoch());
+        else if (options_.background) merger_.await_leader(id);
+    }
     void rolled_back() override { rollbacks_.fetch_add(1, std::memory_order_relaxed); }
     void freed_much() override { freed_much_.store(true, std::memory_order_relaxed); }
     std::uint64_t epoch() const override {
@@ -272,31 +289,22 @@ public:
                 throw *refused;
             }
         }
-        if (filter_ != nullptr) filter_->admit(request.batch);
+        staging::batch_role const role = staging::role_of(request.batch);
+        if (filter_ != nullptr && role != staging::batch_role::invisible) filter_->admit(request.batch);
         if constexpr (has_any_log) log_->await_turn(request.epoch);
         env::memory_gauge::exemption const once_in_the_log_it_has_to_be_applied;
         auto const batch = std::make_shared<storage::write_batch>(std::move(request.batch));
-        stamp_places places;
-        if (request.is_stamped) {
-            places = stamp_places(*batch);
-            feed_.raise(newest_commit_time(store_.snapshot()));  // of an earlier process, or of another leader
+
+        if (role != staging::batch_role::ordinary) [[unlikely]]
+            return commit_staging(request, batch, role);
+        for (auto ticket = merger_.take_ticket();;) {
+            if (!merger_.is_valid(ticket) || applier_.may_have_staged()) [[unlikely]]
+                ticket = merger_.admit(*batch, request.epoch);
+            if (storage::lsn_type const lsn = log_and_apply(request, batch, ticket)) {
+                commits_.fetch_add(1, std::memory_order_relaxed);
+                return lsn;
+            }
         }
-        auto const log = [&] {
-            if (request.is_stamped) places.write(*batch, feed_.next(wall_time()));
-            return request.late ? append_behind(request.late->builds_on, *batch, request.epoch)
-                                : append(*batch, request.epoch);
-        };
-        storage::lsn_type const lsn =
-            queue_.enter(batch, request.snapshot, request.reads, log, request.late ? request.late->keys : nullptr);
-        if (request.late) request.late->on_logged(lsn);
-        wait_for_log(lsn, request);
-        if (!log_applies()) applier_.apply_up_to(lsn, *log_);
-        if (request.is_stamped) announce_feed();
-        changes_.count(*batch);
-        commits_.fetch_add(1, std::memory_order_relaxed);
-        if (!request.synchronous && !log_applies()) background_.owe_sync();
-        if (!request.synchronous || checkpoints_.is_log_long(*log_)) background_.wake();
-        return lsn;
     }
 
     void hold(commit_request request, hold_request how) override {
@@ -335,6 +343,7 @@ public:
     /// This process is the only one that appends, from now on and until the epoch ends; everything before is applied.
     void begin_epoch() {
         queue_.begin_epoch();
+        merger_.note_work();
         restore_held();
     }
 
@@ -352,6 +361,8 @@ public:
 
     /// Nothing is applied while the caller keeps this.
     [[nodiscard]] std::unique_lock<std::mutex> pause_applying() { return applier_.pause(); }
+    /// Requires `pause_applying`.
+    std::vector<key_watch*>& key_watches() { return applier_.watches(); }
     /// A checkpoint that has those rows in all engines.
     void checkpoint_unlogged()
         requires(in_files && has_engines)
@@ -364,6 +375,10 @@ public:
 
 private:
     static constexpr bool has_any_log = std::same_as<Log, storage::any_log>;
+    static constexpr bool stages = staging::takes_overlay<typename Store::snapshot_type>;
+    using overlay_type = staging::snapshot_overlay<typename Store::snapshot_type>;
+
+    bool is_writer() const { return !log_applies() || epoch() != 0; }
     bool log_applies() const {
         if constexpr (has_any_log) return log_->applies();
         return false;
@@ -394,6 +409,7 @@ private:
           moves_(*this, store_, applier_, checkpoints_, options_.advice),
           background_(duties(), options_.on_background_event, options_.checkpoint_timeout) {
         replay();
+        if constexpr (stages) applier_.find_staged();
         storage::lsn_type const applied = log_applies() ? store_.applied() : log_->last();
         queue_.begin_behind(applied);
         // What was replayed is in no checkpoint yet.
@@ -482,6 +498,71 @@ private:
 
     // ---- committing ----
 
+    /// Returns 0, and does nothing, if `ticket` is no longer valid.
+    storage::lsn_type log_and_apply(commit_request const& request, std::shared_ptr<storage::write_batch> const& batch,
+                                    std::optional<staging::merger::ticket> ticket) {
+        stamp_places places;
+        if (request.is_stamped) {
+            places = stamp_places(*batch);
+            feed_.raise(newest_commit_time(store_.snapshot()));  // of an earlier process, or of another leader
+        }
+        auto const log = [&] {
+            if (ticket && !merger_.is_valid(*ticket)) return storage::lsn_type{0};
+            if (request.is_stamped) places.write(*batch, feed_.next(wall_time()));
+            return request.late ? append_behind(request.late->builds_on, *batch, request.epoch)
+                                : append(*batch, request.epoch);
+        };
+        storage::lsn_type const lsn =
+            queue_.enter(batch, request.snapshot, request.reads, log, request.late ? request.late->keys : nullptr);
+        if (lsn == 0) return 0;
+        if (request.late) request.late->on_logged(lsn);
+        wait_for_log(lsn, request);
+        if (!log_applies()) applier_.apply_up_to(lsn, *log_);
+        if (request.is_stamped) announce_feed();
+        changes_.count(*batch);
+        if (!request.synchronous && !log_applies()) background_.owe_sync();
+        if (!request.synchronous || checkpoints_.is_log_long(*log_)) background_.wake();
+        return lsn;
+    }
+
+    [[gnu::noinline]] storage::lsn_type commit_staging(commit_request const& request,
+                                                       std::shared_ptr<storage::write_batch> const& batch,
+                                                       staging::batch_role role) {
+        storage::lsn_type lsn = 0;
+        if (role == staging::batch_role::commit_record) {
+            merger_.commit_record(*batch, request.epoch, [&] { lsn = log_and_apply(request, batch, std::nullopt); });
+            commits_.fetch_add(1, std::memory_order_relaxed);
+            return lsn;
+        }
+        if (filter_ != nullptr) filter_->admit(staging::writes_in_part(*batch));
+        lsn = log_and_apply(request, batch, std::nullopt);
+        queue_.forget(*batch);
+        merger_.note_work();
+        return lsn;
+    }
+
+    [[gnu::noinline]] static void add_overlay([[maybe_unused]] typename Store::snapshot_type& snapshot) {
+        if constexpr (stages) snapshot = snapshot.through(std::make_shared<overlay_type const>(snapshot));
+    }
+
+    staging::merger::services merger_services() {
+        staging::merger::services services;
+        if constexpr (stages) services.newest = [this] { return std::make_unique<overlay_type>(store_.snapshot()); };
+        // Each slice is synced, so that the sync of another commit never has much to write.
+        services.commit = [this](storage::write_batch batch, std::uint64_t in_epoch) {
+            commit({std::move(batch), 0, nullptr, true, in_epoch});
+        };
+        services.now = [this] { return environment_.steady_now(); };
+        services.drain = [&] {
+            if constexpr (in_files && has_engines) {
+                if (!options_.background || store_.whereabouts()->empty()) return;
+                auto const one = maintenance_.turn();
+                maintenance_.catch_up();
+            }
+        };
+        return services;
+    }
+
     void announce_feed() {
         if (!feed_.is_awaited()) return;
         try {
@@ -533,6 +614,9 @@ private:
     std::string directory_;
     shard_options options_;
     typename Environment::lock_type lock_;
+    storage::spill_folder<Environment> spill_folder_{environment_, env::join(directory_, "temp")};
+    std::shared_ptr<storage::spill_account> const spill_account_ =
+        options_.in_memory ? nullptr : std::make_shared<storage::spill_account>(spill_folder_);
     Store store_;
     std::unique_ptr<store_filter<Store>> const filter_;
     std::unique_ptr<Log> log_;
@@ -549,6 +633,7 @@ private:
     applier<Store> applier_;
     checkpointer<Store> checkpoints_;
     engine_moves<Store> moves_;
+    staging::merger merger_{locks_, merger_services()};
 
     std::atomic<std::uint64_t> commits_{0}, rollbacks_{0};
     std::atomic<bool> freed_much_{false};

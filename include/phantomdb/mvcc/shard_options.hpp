@@ -40,6 +40,8 @@ struct shard_options {
     /// Gives the log, once the directory is locked and the store is open, which has applied so far. Empty: one of this machine.
     std::function<std::unique_ptr<storage::log_kind>(storage::lsn_type applied)> open_log{};
     foreign_listener around_foreign{};
+    /// Returns whether all nodes can read staged commits (mvcc/staging/records.hpp). Empty means that they can.
+    std::function<bool()> may_stage{};
     /// Puts something around the log of this machine once it was replayed.
     std::function<std::unique_ptr<storage::log_kind>(std::unique_ptr<storage::log_kind>)> wrap_log{};
     /// For simulations, in the place of the environment's: the clock that stamps commits, in microseconds since 1970, and the

@@ -65,6 +65,7 @@ struct store_tuning {
     std::uint64_t checkpoint_log_bytes = std::uint64_t{256} << 20;  ///< a checkpoint when the log has grown so far
     std::uint64_t checkpoint_seconds = 300;                         ///< and after so long, if something was written
     bool recycle_log = true;                                        ///< use files of the log again
+    std::size_t recycled_segments = 2;                              ///< So many are kept for that.
 };
 
 /// `shard.tune(tuning)` puts new values in force, from any thread.

@@ -30,6 +30,9 @@
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
+#include <phantomdb/mvcc/staging/commit_writer.hpp>
+#include <phantomdb/mvcc/staging/records.hpp>
+#include <phantomdb/mvcc/transaction_host.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
 #include <phantomdb/storage/write_tree.hpp>
@@ -42,63 +45,6 @@
 #include <vector>
 
 namespace phantomdb::mvcc {
-
-/// What a commit hands to its host.
-struct commit_request {
-    storage::write_batch batch;
-    storage::lsn_type snapshot = 0;   ///< what the transaction read
-    read_set const* reads = nullptr;  ///< to be validated; nullptr below SERIALIZABLE
-    bool synchronous = true;
-    std::uint64_t epoch = 0;  ///< in which it began
-    bool is_stamped = false;  ///< the batch has keys of mvcc/feed_records.hpp
-    late_commit const* late = nullptr;
-};
-
-struct held_label;
-
-/// What a transaction hands to its host to be held.
-struct hold_request {
-    held_label const& label;
-    std::unique_ptr<lock_owner>& locks;  ///< may be null; the host takes them
-    std::size_t most_held = 0;
-};
-
-/// From here on, the memory that the writes and locks of a transaction took is worth giving back to the system.
-inline constexpr std::uint64_t large_transaction_bytes = std::uint64_t{128} << 20;
-
-/// Where transactions come from and commit to. All members from any thread.
-template <storage::ordered_store Store>
-class transaction_host {
-public:
-    virtual ~transaction_host() = default;
-
-    /// The newest committed state.
-    virtual typename Store::snapshot_type newest() const = 0;
-    /// Validates, makes durable, applies. Returns once the batch is visible to `newest`; on error nothing is.
-    virtual storage::lsn_type commit(commit_request request) = 0;
-    /// Validates, and makes the commit durable without applying it: mvcc/held_transactions.hpp.
-    virtual void hold(commit_request request, hold_request how) = 0;
-    /// A SERIALIZABLE transaction begins, and the snapshot it reads; it says so again when it ends.
-    virtual typename Store::snapshot_type begin_serializable(std::uint64_t id) = 0;
-    virtual void end_serializable(std::uint64_t id) = 0;
-    virtual void rolled_back() = 0;
-    /// A transaction has ended that took much memory (`large_transaction_bytes`).
-    virtual void freed_much() {}
-    virtual lock_table& locks() = 0;
-    /// The clock that commits are stamped by.
-    virtual commit_time wall_time() = 0;
-    /// Unlike those of any other database.
-    virtual std::uint64_t random_number() = 0;
-    /// A commit is taken in the epoch alone in which its transaction began (storage/any_log.hpp).
-    virtual std::uint64_t epoch() const { return 0; }
-    /// Null where there is no group.
-    virtual std::unique_ptr<leader_link> link_to_leader() { return nullptr; }
-    /// For a transaction that may be remote: the epoch in which it can write here, and then it calls `writer_ended` in the end.
-    /// Nothing where it needs a link.
-    virtual std::optional<std::uint64_t> admit_writer() { return epoch(); }
-    virtual void writer_ended() {}
-    virtual row_history& history() = 0;
-};
 
 /// One transaction. Movable; used by one thread at a time. Independent of the kind of log. Must not outlive its host.
 ///
@@ -129,6 +75,7 @@ public:
           reads_(std::move(other.reads_)),
           writes_(std::move(other.writes_)),
           late_(std::move(other.late_)),
+          staged_(std::move(other.staged_)),
           savepoints_(std::move(other.savepoints_)) {}
     transaction& operator=(transaction&& other) noexcept {
         if (this != &other) {
@@ -163,7 +110,7 @@ public:
     /// The epoch in which alone it can commit. A remote one settles on a leader for that.
     std::uint64_t leader_epoch() { return choose_leader() != nullptr ? link_->open() : epoch_; }
     bool is_read_only() const { return options_.read_only; }
-    bool has_writes() const { return writes_ != nullptr && (writes_->tree.size() > 0 || writes_->erased != nullptr); }
+    bool has_writes() const { return writes_ != nullptr && (!writes_->tree.empty() || writes_->erased != nullptr); }
     storage::lsn_type snapshot_lsn() const { return snapshot_.lsn(); }
 
     /// May be changed before the first statement that needs them, as SET TRANSACTION does; the level through `take_first_snapshot`.
@@ -172,6 +119,10 @@ public:
     void set_lock_timeout(time_limit timeout) { options_.lock_timeout = timeout; }
     /// What ends its waits for locks; null: nothing but their timeout.
     void set_cancel(interrupt* cancel) { options_.cancel = cancel; }
+    /// Returns null if nothing may spill.
+    storage::spill_account* spill_account() const {
+        return options_.spill != nullptr ? options_.spill : host_->spill_account();
+    }
 
     // ---- reading ----
 
@@ -229,7 +180,9 @@ public:
     }
     /// Whether a commit since `seen` has changed or erased `key`. The caller has its lock.
     bool has_changed_since(view_type const& seen, std::string_view key) const {
-        return fate_since(seen.base(), key) != row_fate::unchanged;
+        if (fate_since(seen.base(), key) == row_fate::unchanged) return false;
+        // The merge of a staged commit writes a row again without its lock, even below this transaction's own version.
+        return is_late(key) || !seen.own() || !seen.own()->get(key);
     }
     row_history& history() const { return host_->history(); }
     /// Whether some rows of its snapshot are on other nodes alone.
@@ -267,7 +220,8 @@ public:
 
     // ---- writing ----
 
-    /// Throws read_only_sql_transaction, program_limit_exceeded (keys beyond storage::max_key_bytes).
+    /// Throws read_only_sql_transaction, program_limit_exceeded (keys beyond storage::max_key_bytes), and the errors
+    /// of `storage::spill_file`, after which the key is written.
     void put(std::string_view key, std::string_view value) { write(key, value, written_mark); }
     void erase(std::string_view key) { write(key, {}, erased_mark); }
     /// Erases the keys in [from, to), whoever has written them and whatever the snapshot; empty `to`: to the end. In memory, in the
@@ -327,7 +281,7 @@ public:
         if (choose_leader() != nullptr) [[unlikely]]
             return link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel);
         require_own_epoch();
-        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
+        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_, spill_account());
         return host_->locks().acquire(*owner_, key, mode, wait, std::chrono::milliseconds(options_.lock_timeout.count),
                                       options_.cancel);
     }
@@ -335,7 +289,7 @@ public:
     /// Takes a lock beside its holder, which has to be the transaction's own session. Not for a remote transaction.
     void share_lock(std::string_view key, lock_mode mode) {
         require_own_epoch();
-        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_);
+        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_, spill_account());
         if (!holds(key, mode)) host_->locks().impose(*owner_, key, mode);
     }
 
@@ -432,6 +386,14 @@ public:
 
     // ---- the end ----
 
+    /// Does the long first part of a large commit, and nothing for a small one. No table may be written afterwards.
+    /// The long last part waits until the result is destroyed, so a caller can keep both out of a critical section.
+    [[nodiscard]] std::shared_ptr<void> stage() {
+        if (writes_ != nullptr && staging::is_large(writes_->tree)) [[unlikely]]
+            stage_writes();
+        return staged_;
+    }
+
     /// Makes the writes durable and visible, all or none. The transaction is over, also when this throws:
     /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing, and fails only where one that
     /// `may_be_remote` has lost its locks.
@@ -451,8 +413,11 @@ public:
         commit_request request{{}, snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
         storage::lsn_type lsn = 0;
         try {
+            if (staging::is_large(writes_->tree)) [[unlikely]]
+                stage_writes();
             if (has_late_writes()) request.late = &late_->begin_commit(*this);
-            request.batch = own_batch(&request.is_stamped);
+            request.batch = staged_ != nullptr ? staged_->final_batch(own_writes(writes_), request.is_stamped)
+                                               : staging::whole_batch(own_writes(writes_), request.is_stamped);
             lsn = link_ != nullptr ? link_->commit(std::move(request)) : host_->commit(std::move(request));
             if (late_ != nullptr) late_->committed();
         } catch (...) {
@@ -473,7 +438,10 @@ public:
             settle({});  // what is only in memory would not outlive a restart
             late_.reset();
             commit_request request{{}, snapshot_.lsn(), nullptr, true, epoch_};
-            if (has_writes()) request.batch = own_batch(), request.reads = reads_.get();
+            if (bool has_feed_keys = false; has_writes()) {
+                request.batch = staging::whole_batch(own_writes(writes_), has_feed_keys, std::uint64_t{1} << 30);
+                request.reads = reads_.get();
+            }
             if (link_ != nullptr) link_->hold(std::move(request), label, most_held);
             else host_->hold(std::move(request), {label, owner_, most_held});
         } catch (...) {
@@ -493,7 +461,10 @@ public:
 private:
     [[gnu::noinline]] void choose_leader_now() {
         auto const here = host_->admit_writer();
-        if (!here) link_ = host_->link_to_leader();
+        if (!here) {
+            link_ = host_->link_to_leader();
+            link_->spill = spill_account();
+        }
         if (!here && options_.leader_timeout_ms != 0)
             link_->patience = std::chrono::milliseconds(options_.leader_timeout_ms);
         epoch_ = here.value_or(0);
@@ -558,6 +529,8 @@ private:
         if (writes_->may_have_reused_keys) [[unlikely]]
             keep_reused_mark(key);
         tree.put(key, value, mark);
+        if (tree.has_grown()) [[unlikely]]
+            tree.keep_within_budget(spill_account());
     }
     [[gnu::noinline]] void keep_reused_mark(std::string_view key) const {
         if (auto const mine = writes_->tree.get(key); mine && mine->lsn == reused_mark) refuse_reused_key();
@@ -572,22 +545,35 @@ private:
         return writes_->tree;
     }
 
-    storage::write_batch own_batch(bool* has_feed_keys = nullptr) const {
-        storage::write_batch batch;
-        own_writes const own(writes_);
-        if (own.erased() != nullptr) {
-            for (auto const& span : own.erased()->spans()) batch.erase_span(span.from, span.to);
+    [[gnu::noinline]] void stage_writes() {
+        if (staged_ != nullptr || !host_->can_stage()) return;
+        // Reservations become row locks, which only a transaction that is really large should have to wait for.
+        if (has_late_writes() &&
+            writes_->tree.spilled_bytes() + writes_->tree.resident_bytes() <= staging::most_unstaged_bytes)
+            return;
+        settle({});
+        std::uint64_t const number = host_->random_number() >> 1;
+        lock(staging::key_of(staging::key_kind::owner_lock, number));
+        auto writer =
+            std::make_shared<staging::commit_writer>(number, [host = host_, number] { host->finish_staged(number); });
+        std::uint64_t const part_bytes = std::min(std::uint64_t{1} << 20, spill_account()->most_memory_bytes.load());
+        writer->stage(own_writes(writes_), part_bytes, [&](storage::write_batch part) {
+            if (options_.cancel != nullptr) options_.cancel->check();
+            commit_part({std::move(part), 0, nullptr, options_.synchronous, epoch_});
+        });
+        staged_ = std::move(writer);
+    }
+
+    void commit_part(commit_request part) {
+        try {
+            if (link_ == nullptr) return static_cast<void>(host_->commit(std::move(part)));
+            link_->require_locks();
+            host_->link_to_leader()->commit(std::move(part));
+        } catch (error const& failure) {
+            // The part may have committed, but the transaction has not.
+            if (failure.code == sqlstate{"08007"}) throw lock_table::leadership_lost();
+            throw;
         }
-        auto cursor = own->cursor();
-        for (cursor.seek({}); cursor.valid(); cursor.next()) {
-            if (cursor.lsn() != erased_mark) {
-                batch.put(cursor.key(), cursor.value());
-                if (is_feed_key(cursor.key()) && has_feed_keys != nullptr) *has_feed_keys = true;
-            } else {
-                batch.erase(cursor.key());
-            }
-        }
-        return batch;
     }
 
     void finish() {
@@ -605,6 +591,7 @@ private:
         writes_.reset();
         snapshot_ = {};
         if (memory >= large_transaction_bytes) host.freed_much();
+        staged_.reset();
     }
 
     transaction_host<Store>* host_;
@@ -621,6 +608,7 @@ private:
     std::unique_ptr<read_set> reads_;
     std::shared_ptr<write_set> writes_;
     std::unique_ptr<late_writes<transaction>> late_;
+    std::shared_ptr<staging::commit_writer> staged_;
     std::vector<own_writes> savepoints_;  // empty where nothing had been written
 };
 

@@ -30,7 +30,7 @@ concept log_view = requires(Log const& log, log_index i, std::uint64_t bytes) {
     { log.image() } -> std::convertible_to<image_ref>;
 };
 
-/// A stored log in memory: for tests and simulations, and as a host's cache of its tail.
+/// A stored log in memory, for tests and simulations.
 class memory_log {
 public:
     log_index first_index() const { return before_.index + 1; }

@@ -31,6 +31,7 @@ inline constexpr object_id shard_map_id = 12;
 inline constexpr object_id replication_slots_id = 13;
 /// Large objects (sql/large_objects/store.hpp).
 inline constexpr object_id large_objects_id = 14;
+// 15: mvcc/staging/records.hpp
 
 /// Appends an id as it begins a key.
 inline void append_id(std::string& key, object_id id) {

@@ -345,6 +345,10 @@ void connection::converse(sql::session_options options) {
         stopping_ = true;
         wire_->stop_reading();
     };
+    options.on_temporary_file = [&events = context_.log](std::string_view path, std::uint64_t bytes) {
+        events.write(log_level::info, "temporary file",
+                     {{"path", std::string(path)}, {"bytes", static_cast<std::int64_t>(bytes)}});
+    };
     options.on_logged_statement = [this](std::string_view text) {
         context_.log.write(log_level::info, "statement", session_->log_subject(), {{"statement", loggable(text)}});
     };

@@ -15,6 +15,7 @@
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/system/tables.hpp>
+#include <phantomdb/storage/spill/memory_budget.hpp>
 
 #include <random>
 #include <set>
@@ -43,19 +44,26 @@ std::map<std::string, std::string> settings_of(instance_options const& options) 
     return made;
 }
 
+std::uint64_t memory_limit(configuration const& settings) {
+    std::int64_t const said = settings.number("phantomdb.query_memory") << 20;
+    return static_cast<std::uint64_t>(said != 0 ? said : env::machine_memory() / 4 * 3);
+}
+
 /// What the settings say to the store.
 mvcc::store_tuning tuning_of(configuration const& settings) {
     auto bytes = [&](char const* name, std::uint64_t unit) {
         return static_cast<std::uint64_t>(settings.number(name)) * unit;
     };
+    std::uint64_t const limit = memory_limit(settings);
     mvcc::store_tuning made;
-    made.store.cache_bytes = bytes("shared_buffers", 8 << 10);
-    made.store.write_buffer_bytes = bytes("phantomdb.lsm_write_buffer", 1 << 10);
+    made.store.cache_bytes = std::min(bytes("shared_buffers", 8 << 10), limit / 2);
+    made.store.write_buffer_bytes = std::min(bytes("phantomdb.lsm_write_buffer", 1 << 10), limit / 16);
     made.store.background_bytes_per_second = bytes("phantomdb.background_write_rate", 1 << 10);
     made.store.sync = settings.value("fsync") == "on";
     made.checkpoint_log_bytes = bytes("max_wal_size", 1 << 20);
     made.checkpoint_seconds = bytes("checkpoint_timeout", 1);
     made.recycle_log = settings.value("wal_recycle") == "on";
+    made.recycled_segments = (bytes("min_wal_size", 1 << 20) - 1) / storage::local_log_options{}.segment_bytes + 1;
     return made;
 }
 
@@ -66,7 +74,7 @@ mvcc::shard_options shard_options_of(mvcc::store_tuning const& tuning, mvcc::bac
     made.checkpoint_timeout = std::chrono::seconds(tuning.checkpoint_seconds);
     made.store = tuning.store;
     made.log.sync = tuning.store.sync;
-    if (!tuning.recycle_log) made.log.recycled_segments = 0;
+    made.log.recycled_segments = tuning.recycle_log ? tuning.recycled_segments : 0;
     made.on_background_event = [&shared, next = std::move(listener)](mvcc::background_event const& event) {
         shared.monitored->note(event);
         if (next) next(event);
@@ -75,9 +83,14 @@ mvcc::shard_options shard_options_of(mvcc::store_tuning const& tuning, mvcc::bac
     return made;
 }
 
-void limit_memory(configuration const& settings) {
-    std::int64_t const said = settings.number("phantomdb.query_memory") << 20;
-    env::memory_gauge::set_limit(said != 0 ? said : env::machine_memory() / 4 * 3);
+/// What the cache leaves is divided between data that can spill and everything else, such as plans and commits.
+void limit_memory(configuration const& settings, mvcc::local_shard& shard) {
+    std::uint64_t const limit = memory_limit(settings);
+    env::memory_gauge::set_limit(static_cast<std::int64_t>(limit));
+    storage::memory_budget::set_bytes((limit - tuning_of(settings).store.cache_bytes) / 4 * 3);
+    if (storage::spill_account* const account = shard.spill_account())
+        account->configure(settings.number("work_mem"), settings.number("phantomdb.operator_memory"),
+                           settings.number("temp_file_limit"), -1);
 }
 
 /// From whom a node can have everything, should it have lost it.
@@ -100,7 +113,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       sequences(*engine.sequences) {
     using namespace std::chrono;
     constexpr std::int64_t from_1970_to_2000 = 946'684'800'000'000;
-    limit_memory(configuration);
+    limit_memory(configuration, *shard);
     opened_at = duration_cast<microseconds>(shard->environment().now().time_since_epoch()).count() - from_1970_to_2000;
     engine.let_definitions_change();
     if (replicated) {
@@ -150,6 +163,7 @@ std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string
     made.tick = std::chrono::milliseconds(
         std::max<std::int64_t>(configuration.number("phantomdb.election_timeout") / made.election_ticks, 1));
     made.kept_log_bytes = static_cast<std::uint64_t>(configuration.number("wal_keep_size")) << 20;
+    made.buffer_bytes = std::clamp<std::uint64_t>(memory_limit(configuration) / 32, 1 << 20, made.buffer_bytes);
     made.reads_by_lease = configuration.value("phantomdb.read_lease") == "on";
     made.log.sync = configuration.value("fsync") == "on";
     if (configuration.value("wal_recycle") != "on") made.log.recycled_segments = 0;
@@ -167,6 +181,7 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
     if (replica) {
         filter = std::make_unique<cluster::local_shards<storage::database_store>>([this] { return replica->id(); });
         how.before_opening = [this] { replica->before_opening(); };
+        how.may_stage = [this] { return replica->outdated_node() == raft::nobody; };
         how.open_log = [this](storage::lsn_type applied) { return replica->open_log(applied); };
         how.around_foreign = [this](auto const& changes, auto const& apply) {
             replicated->around_foreign(changes, apply);
@@ -230,7 +245,7 @@ bool instance::shared_state::reload() {
     if (!configuration.reload()) return false;
     reloaded_at = monitor::moment_now();
     mvcc::try_tune(*shard, tuning_of(configuration));
-    limit_memory(configuration);
+    limit_memory(configuration, *shard);
     if (sagas) sagas->configure();
     engine.packing.enable(configuration.value("phantomdb.index_packing") == "on");
     return true;

@@ -49,7 +49,16 @@ struct session_activity {
 
 /// What a session does to the storage of a table, as pg_stat_progress_cluster, …_vacuum and …_create_index show it.
 struct maintenance_work {
-    enum class kind : std::uint8_t { move, vacuum, vacuum_full, create_index };
+    enum class kind : std::uint8_t {
+        move,
+        vacuum,
+        vacuum_full,
+        create_index,
+        create_index_concurrently,
+        rewrite,
+        copy_from,
+        copy_to
+    };
 
     std::string database;
     kind what = kind::move;
@@ -57,6 +66,8 @@ struct maintenance_work {
     schema::object_id index = 0;        ///< of the table, where one of them is the turn; else 0
     std::uint64_t done = 0, total = 0;  ///< keys
     std::int64_t indexes_done = 0;      ///< of those whose turn comes after the table's
+    bool is_loading = false;            ///< An index build has read the table, and writes its sorted entries.
+    std::uint64_t bytes = 0;            ///< COPY counts them. Its `total` includes the rows that WHERE excludes.
 };
 
 /// Lives in the engine that it refers to, and ends before the shard does.

@@ -21,6 +21,11 @@ namespace phantomdb::sql {
 
 namespace {
 
+/// A restore writes and reads each page once, so a large cache would not help it.
+storage::store_options streaming_options() {
+    return {.cache_bytes = std::uint64_t{64} << 20, .write_buffer_bytes = std::uint64_t{16} << 20};
+}
+
 mvcc::shard_options by_hand() {
     mvcc::shard_options options;
     options.background = false;
@@ -113,7 +118,7 @@ void move_up(env::posix& environment, building_site const& site, std::string con
 /// Puts an image into a store in batches, in the order of the keys. Memory stays bounded: what was loaded is made durable.
 void load(env::posix& environment, std::string const& file, std::string const& into, step_progress const& progress) {
     constexpr std::size_t batch_bytes = std::size_t{1} << 20, between_checkpoints = std::size_t{64} << 20;
-    storage::database_store store(environment, into, {});
+    storage::database_store store(environment, into, streaming_options());
     storage::image_chain<env::posix> reader(environment, file);
     storage::write_batch batch;
     std::size_t since_checkpoint = 0;
@@ -206,7 +211,7 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
     building_site site(environment, inside ? env::join(target, site_name) : target + site_name);
     load(environment, file, site.in("store"), progress);
     {
-        storage::database_store const store(environment, site.in("store"), {});
+        storage::database_store const store(environment, site.in("store"), streaming_options());
         auto const found = storage::facts_of_snapshot(store.snapshot(), progress_of_step(progress, "comparing"));
         if (!same_content(facts, found)) {
             throw error(errc::data_corrupted, "what was restored from \"" + file + "\" is not what it holds")
@@ -215,7 +220,7 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
         }
     }
     if (later) {
-        storage::database_store store(environment, site.in("store"), {});
+        storage::database_store store(environment, site.in("store"), streaming_options());
         later->apply_to(store, progress_of_step(progress, "replaying the archive"));
         restored.lsn = later->lsn();
         restored.reached = log_archive::text_of(later->reached());

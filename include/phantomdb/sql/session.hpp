@@ -140,6 +140,8 @@ struct session_options {
     std::function<void(std::string_view text)> on_logged_statement;
     /// The client has connected with `replication=database`, which requires the REPLICATION attribute.
     bool is_replication = false;
+    /// It gets the path and size of each temporary file that `log_temp_files` selects, possibly after the session has ended.
+    std::function<void(std::string_view path, std::uint64_t bytes)> on_temporary_file{};
 };
 
 /// What a session's settings ask of the server it runs in.

@@ -33,7 +33,7 @@ struct table_changes {
 
 /// Of one database.
 struct database_statistics {
-    std::uint64_t commits = 0, rollbacks = 0, sessions = 0;
+    std::uint64_t commits = 0, rollbacks = 0, sessions = 0, temp_files = 0, temp_bytes = 0;
     std::uint64_t rows_read = 0, rows_fetched = 0, hits = 0, reads = 0, inserted = 0, updated = 0, deleted = 0;
     std::int64_t reset_at = 0;
 };
@@ -62,6 +62,11 @@ public:
     void session_began(schema::object_id database) {
         std::lock_guard hold(mutex_);
         ++databases_[database].sessions;
+    }
+    void spilled(schema::object_id database, std::uint64_t file_bytes) {
+        std::lock_guard hold(mutex_);
+        ++databases_[database].temp_files;
+        databases_[database].temp_bytes += file_bytes;
     }
     void committed(schema::object_id database) {
         std::lock_guard hold(mutex_);

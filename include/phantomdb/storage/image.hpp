@@ -120,6 +120,7 @@ image_facts write_image_file(Environment& environment, std::string const& path, 
         std::uint64_t offset = 0;
         auto const write = [&](std::string_view bytes) {
             file.write_at(offset, bytes);
+            env::pace_writeback(file, offset, bytes.size());
             offset += bytes.size();
         };
         write(header);

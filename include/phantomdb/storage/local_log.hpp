@@ -16,6 +16,7 @@
 #include <phantomdb/env/environment.hpp>
 #include <phantomdb/storage/commit_log.hpp>
 #include <phantomdb/storage/log_check.hpp>
+#include <phantomdb/storage/log_lookup.hpp>
 #include <phantomdb/storage/log_recovery.hpp>
 #include <phantomdb/storage/log_segment.hpp>
 #include <phantomdb/storage/segment_files.hpp>
@@ -54,6 +55,7 @@ public:
               log_reader const& replay = {})
         : options_(options),
           files_(environment, std::move(directory), options.segment_bytes, options.recycled_segments),
+          lookup_(environment, files_),
           writer_(options.segment_bytes, options.fill_ahead_bytes) {
         auto found = log_recovery(files_, after, replay).run();
         identity_ = found.newest.identity;
@@ -151,6 +153,9 @@ public:
             });
         }
     }
+
+    /// See `log_lookup::read`. The caller must not have truncated the record `first`.
+    void look_up(lsn_type first, typename log_lookup<Environment>::visitor visit) const { lookup_.read(first, visit); }
 
     /// Reads every segment again and reports, with file and offset, what is no sound record though it was acknowledged.
     /// Commits go on meanwhile; segments that are removed meanwhile are left out. Throws io_error.
@@ -343,6 +348,7 @@ private:
 
     local_log_options const options_;
     segment_files<Environment> files_;
+    mutable log_lookup<Environment> lookup_;
 
     mutable std::mutex mutex_;
     std::mutex truncating_;  // taken before the other

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/aligned.hpp>
+#include <phantomdb/env/memory_gauge.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -23,6 +24,13 @@ template <std::size_t PageBytes>
 class page_pool {
 public:
     static constexpr std::size_t largest_block = std::size_t{2} << 20;
+
+    page_pool() = default;
+    page_pool(page_pool const&) = delete;
+    page_pool& operator=(page_pool const&) = delete;
+    ~page_pool() {
+        if (counted_bytes_ != 0) env::memory_gauge::count_pages(-counted_bytes_);
+    }
 
     void* take() {
         if (free_.empty()) grow();
@@ -47,6 +55,10 @@ private:
         if (memory == nullptr) throw std::bad_alloc();
         blocks_.emplace_back(memory);
         pages_ += bytes / PageBytes;
+        if (bytes == largest_block) {
+            env::memory_gauge::count_pages(largest_block);
+            counted_bytes_ += largest_block;
+        }
 #if defined(__linux__) && defined(MADV_HUGEPAGE)
         if (bytes == largest_block) ::madvise(memory, bytes, MADV_HUGEPAGE);  // advice: failing costs only speed
 #endif
@@ -59,6 +71,7 @@ private:
     std::vector<void*> free_;
     std::size_t pages_ = 0;  // in all blocks
     std::size_t next_block_ = PageBytes;
+    std::int64_t counted_bytes_ = 0;
 };
 
 }  // namespace phantomdb::storage

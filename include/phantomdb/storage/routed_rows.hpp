@@ -73,6 +73,12 @@ public:
     virtual bool is_at_hand(std::string_view key) const = 0;
     /// True only if no commit behind `lsn` has written `key`; false says nothing.
     virtual bool is_unwritten_since(std::string_view key, lsn_type lsn) const = 0;
+
+    // A staged commit (mvcc/staging/overlay.hpp) is a layer above the rows that the nodes store.
+
+    /// Returns the routing below all such layers, or null if the store has all rows.
+    virtual routed_rows const* stored_rows() const { return this; }
+    virtual bool has_staged_writes(std::string_view, std::string_view) const { return false; }
 };
 
 /// The part of a snapshot's shared state that does not depend on the engines.

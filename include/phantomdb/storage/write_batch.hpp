@@ -52,6 +52,17 @@ public:
     bool empty() const { return size_ == 0; }
     std::size_t size() const { return size_; }
     std::string const& bytes() const { return bytes_; }
+    /// Returns the key of the first change, or nothing if there is none.
+    std::string_view first_key() const {
+        std::string_view rest = std::string_view(bytes_).substr(bytes_.empty() ? 0 : 1), key;
+        codec::take_bytes(rest, key);
+        return key;
+    }
+    /// The first change must be a put.
+    std::string_view first_value() const {
+        std::string_view rest = bytes_;
+        return take(rest).value;
+    }
 
     /// Calls `on_put(key, value)`, `on_erase(key)` and `on_erase_span(from, to)` in order. What they get is borrowed from
     /// the batch.

@@ -115,7 +115,8 @@ public:
                                           schema::engine_records_id,     schema::transaction_outcomes_id,
                                           schema::unfinished_indexes_id, mvcc::held_records_id,
                                           mvcc::feed_records_id,         schema::shard_map_id,
-                                          schema::replication_slots_id,  schema::large_objects_id};
+                                          schema::replication_slots_id,  schema::large_objects_id,
+                                          mvcc::staged_commits_id};
         for (auto const& [id, table] : catalog_.tables()) {
             known.insert(id);
             for (auto const& index : table->indexes) {

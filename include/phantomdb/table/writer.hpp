@@ -14,6 +14,7 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/table/constraints/check_queue.hpp>
 #include <phantomdb/table/constraints/constraint_checks.hpp>
 #include <phantomdb/table/constraints/reference_key.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
@@ -274,6 +275,11 @@ public:
         return entry_key_.size() + schema::id_bytes + put_entry(one, row);
     }
 
+    /// Undoes `add_index_entry`.
+    void remove_index_entry(schema::table_layout const& layout, std::size_t index, keyed_row const& row) {
+        remove_entry(layout, index, row.cells, row.key, false);
+    }
+
     /// Throws `exclusion_violation` if the index is a new exclusion constraint, and has an entry that conflicts with the row.
     void validate_exclusion(schema::table_layout const& layout, std::size_t i, keyed_row const& row);
 
@@ -283,9 +289,7 @@ public:
             if (with_.triggers) with_.triggers->fire(checks_run_);
             if (now_.empty()) return;
             ++checks_run_;
-            pending_check check = std::move(now_.front());
-            now_.pop_front();
-            run(check);
+            run(now_.pop());
         }
     }
 
@@ -374,7 +378,7 @@ private:
 
     void enqueue(pending_check check, bool until_commit) {
         if (until_commit) with_.checks.defer(std::move(check));
-        else now_.push_back(std::move(check));
+        else now_.push(std::move(check), with_.transaction.spill_account());
     }
 
     bool is_there(std::string_view key) const { return with_.transaction.latest(key).has_value(); }
@@ -595,7 +599,7 @@ private:
     std::shared_ptr<row_numbers::counter> counter_;
     schema::object_id numbered_ = 0, trimmed_ = 0;
     usage_slot counted_;
-    std::list<pending_check> now_;
+    check_queue now_;
     std::size_t checks_run_ = 0;
     boost::unordered_flat_set<std::string> seen_targets_;  // keys found and locked by this statement
 };

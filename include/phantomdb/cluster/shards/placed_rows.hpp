@@ -230,7 +230,7 @@ private:
 /// Null where there are no shards. Lives as long as the snapshot.
 template <class Snapshot>
 placed_rows const* placed_rows_of(Snapshot const& snapshot) {
-    return static_cast<placed_rows const*>(snapshot.routed());
+    return snapshot.routed() != nullptr ? static_cast<placed_rows const*>(snapshot.routed()->stored_rows()) : nullptr;
 }
 
 }  // namespace phantomdb::cluster

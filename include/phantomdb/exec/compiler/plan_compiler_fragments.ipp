@@ -4,6 +4,7 @@
 #include <phantomdb/exec/operators/aggregate.hpp>
 #include <phantomdb/exec/spread/gather.hpp>
 #include <phantomdb/exec/spread/partial_aggregates.hpp>
+#include <phantomdb/exec/vector/operators/presorted.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 
@@ -84,10 +85,8 @@ compiled plan_compiler::merged(node number, compiled parts) {
         merging.result = e.type;
     }
     output_layout const layout = columns_of_source(r.source);
-    using operation = hash_aggregate<any_operator, chunk_flow::key_reader, chunk_aggregates, chunk_flow::emitters>;
-    return {detail::erased<operation>(number, std::move(parts.run), std::move(group_keys), std::move(states),
-                                      chunk_flow::emitters{layout.types}),
-            layout};
+    grouped_batch::recipe recipe(std::move(group_keys), std::move(states), parts.layout.types, layout.types);
+    return {detail::erased<whole_input<grouped_batch>>(number, std::move(parts.run), std::move(recipe)), layout};
 }
 
 fragment_operators plan_compiler::operators_of(plan::fragment const& fragment,

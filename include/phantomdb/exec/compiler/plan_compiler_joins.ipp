@@ -1,6 +1,7 @@
 /// @file Defines the part of `plan_compiler` for joins. A join keeps and passes on only the columns that are read above it.
 #pragma once
 
+#include <phantomdb/exec/compiler/row_demand.hpp>
 #include <phantomdb/exec/operators/hash_join.hpp>
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
@@ -12,6 +13,7 @@
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/probe_keys.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
+#include <phantomdb/exec/vector/spill/external_join.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/rewrite/properties.hpp>
 #include <phantomdb/table/request_meter.hpp>
@@ -275,15 +277,21 @@ compiled plan_compiler::paired(node number, compiled left, compiled right) {
                                condition(plan_.list(p.filter), both), pairs_one_by_one(p)}};
     chunk_flow::row_stores rows{kept.types, std::move(right_columns)};
     bool const full = p.mirrored || p.join == query::join_kind::full_outer;
+    external_join::recipe overflow{{left.layout.types, {}}, {kept.types, {}}, rows.positions, full, pairs.one_by_one};
+    if (pacing_.has_side_effects()) overflow.is_paced |= may_stop_early(number);
+    else overflow.keeps_order = demand_on(q_, plan_, number) != row_demand::any_order;
     if (p.kind == operator_kind::hash_join) {
         // The planner took only pairs of keys whose types hash alike.
         auto right_keys = keys(plan_.list(p.right_keys), right.layout);
         probe_keys left_keys(keys(plan_.list(p.left_keys), left.layout), late_columns(left.scan),
                              positions_read(plan_.list(p.left_keys), left.layout));
+        overflow.left.keys = left_keys.types();
+        overflow.right.keys = right_keys.types();
         using operation = hash_join<any_operator, any_operator, probe_keys, chunk_flow::key_reader,
-                                    chunk_flow::row_stores, chunk_flow::joiners>;
+                                    chunk_flow::row_stores, chunk_flow::joiners, external_join::recipe>;
         return {detail::erased<operation>(number, std::move(left.run), std::move(right.run), std::move(left_keys),
-                                          std::move(right_keys), std::move(rows), std::move(pairs), full),
+                                          std::move(right_keys), std::move(rows), std::move(pairs), full,
+                                          std::move(overflow)),
                 out};
     }
     if (p.kind == operator_kind::apply_join) {
@@ -301,9 +309,10 @@ compiled plan_compiler::paired(node number, compiled left, compiled right) {
                                            std::move(pairs)),
                 out};
     }
-    using operation = loop_join<any_operator, any_operator, chunk_flow::row_stores, chunk_flow::joiners>;
+    using operation =
+        loop_join<any_operator, any_operator, chunk_flow::row_stores, chunk_flow::joiners, external_join::recipe>;
     return {detail::erased<operation>(number, std::move(left.run), std::move(right.run), std::move(rows),
-                                      std::move(pairs), full),
+                                      std::move(pairs), full, std::move(overflow)),
             out};
 }
 

@@ -2,12 +2,10 @@
 #pragma once
 
 #include <phantomdb/base/stack_left.hpp>
-#include <phantomdb/exec/operators/aggregate.hpp>
-#include <phantomdb/exec/operators/distinct.hpp>
+#include <phantomdb/exec/compiler/row_demand.hpp>
 #include <phantomdb/exec/operators/filter.hpp>
 #include <phantomdb/exec/operators/limit.hpp>
 #include <phantomdb/exec/operators/project.hpp>
-#include <phantomdb/exec/operators/sort.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
 #include <phantomdb/exec/vector/checked_regex.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
@@ -186,6 +184,10 @@ compiled plan_compiler::scan(node number) {
     return filtered(std::move(made), p.filter, number);
 }
 
+bool plan_compiler::may_stop_early(node number) const {
+    return above_.limited && demand_on(q_, plan_, number) == row_demand::streamed;
+}
+
 compiled plan_compiler::input_of(node number) {
     plan::fragment const* const fragment = fragment_at(number);
     return fragment != nullptr ? gathered(*fragment) : compile(plan_.nodes[static_cast<std::size_t>(number)].left);
@@ -207,30 +209,26 @@ compiled plan_compiler::aggregated(node number) {
     auto key_numbers = q_.list(r.expressions);
     chunk_aggregates states;
     states.key_types = types_of(key_numbers);
-    for (node a : q_.list(r.aggregates)) states.calls.push_back(aggregate_call(a, child.layout));
-    output_layout layout = columns_of_source(r.source);
-    auto key_reader = keys(key_numbers, child.layout);
-    if (p.left_keys.count != 0) {
-        return {detail::erased<presorted<grouped_batch>>(
-                    number, std::move(child.run), presorted_keys(p, child.layout),
-                    grouped_batch::recipe{std::move(key_reader), std::move(states)}, chunk_builder(layout.types)),
-                layout};
+    for (node a : q_.list(r.aggregates)) {
+        chunk_aggregate& call = states.calls.emplace_back(aggregate_call(a, child.layout));
+        call.collects = call.kernel->destroy != nullptr && !merges_exactly(q_.expressions[a].aggregate);
     }
-    using operation = hash_aggregate<any_operator, chunk_flow::key_reader, chunk_aggregates, chunk_flow::emitters>;
-    return {detail::erased<operation>(number, std::move(child.run), std::move(key_reader), std::move(states),
-                                      chunk_flow::emitters{layout.types}),
+    output_layout layout = columns_of_source(r.source);
+    grouped_batch::recipe recipe(keys(key_numbers, child.layout), std::move(states), child.layout.types, layout.types,
+                                 needs_pacing(r));
+    if (p.left_keys.count == 0)
+        return {detail::erased<whole_input<grouped_batch>>(number, std::move(child.run), std::move(recipe)), layout};
+    return {detail::erased<presorted<grouped_batch>>(number, std::move(child.run), presorted_keys(p, child.layout),
+                                                     std::move(recipe), chunk_builder(layout.types)),
             layout};
 }
 
 compiled plan_compiler::sorted(compiled child, std::span<query::sort_key const> sort_keys, chunk_flow::row_bound bound,
                                node number) {
-    using operation = sort<any_operator, chunk_flow::order_reader, chunk_flow::row_stores, chunk_flow::row_bound,
-                           chunk_flow::emitters>;
-    auto keys_in_order = order(sort_keys, child.layout);
-    return {detail::erased<operation>(number, std::move(child.run), std::move(keys_in_order),
-                                      chunk_flow::row_stores{child.layout.types}, std::move(bound),
-                                      chunk_flow::emitters{child.layout.types}),
-            child.layout};
+    sorted_batch::recipe recipe{order(sort_keys, child.layout), child.layout.types};
+    return {
+        detail::erased<whole_input<sorted_batch>>(number, std::move(child.run), std::move(recipe), std::move(bound)),
+        child.layout};
 }
 
 compiled plan_compiler::simple(node number) {
@@ -295,15 +293,12 @@ compiled plan_compiler::simple(node number) {
                 reader = keys(plan_.list(p.left_keys), child.layout);
             } else if (r.expressions.count != 0) {
                 reader = keys(q_.list(r.expressions), child.layout);
-            } else {
-                std::vector<any_expression> all;
-                for (std::size_t i = 0; i < child.layout.types.size(); ++i) {
-                    all.push_back(std::make_unique<column_expression>(i, child.layout.types[i]));
-                }
-                reader = chunk_flow::key_reader(expression_row(std::move(all)), child.layout.types);
             }
-            using operation = distinct<any_operator, chunk_flow::key_reader>;
-            return {detail::erased<operation>(number, std::move(child.run), std::move(reader)), child.layout};
+            bool const is_whole_row = reader.size() == 0;
+            keyed_layout layout{child.layout.types, is_whole_row ? child.layout.types : reader.types(), is_whole_row,
+                                may_stop_early(number)};
+            return {detail::erased<distinct_rows>(number, std::move(child.run), std::move(reader), std::move(layout)),
+                    child.layout};
         }
         case operator_kind::values: {
             auto items = q_.list(r.expressions);
@@ -336,9 +331,10 @@ compiled plan_compiler::simple(node number) {
         case operator_kind::set_operation: {
             compiled left = compile(p.left), right = compile(p.right);
             output_layout layout = columns_of_source(r.source);
-            return {detail::erased<set_operation>(number, std::move(left.run), std::move(right.run), r.set, r.all,
-                                                  layout.types),
-                    layout};
+            return {
+                detail::erased<set_operation>(number, std::move(left.run), std::move(right.run), r.set, r.all,
+                                              keyed_layout{layout.types, layout.types, true, may_stop_early(number)}),
+                layout};
         }
         case operator_kind::common: return common_use(number);
         case operator_kind::recursive: {

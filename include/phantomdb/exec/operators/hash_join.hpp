@@ -14,7 +14,10 @@ namespace phantomdb::exec {
 /// 2. Run the left side; each row's key leads to its chain; every link is a candidate for the joiner, which knows the kind of
 ///    join and the rest of the condition.
 /// 3. A full or mirrored join then passes on the right rows nothing matched.
-template <class Left, class Right, class LeftKeys, class RightKeys, class Rows, class Joiner>
+///
+/// An `Overflow` takes the join over if the right side outgrows its memory (exec/vector/spill/external_join.hpp).
+template <class Left, class Right, class LeftKeys, class RightKeys, class Rows, class Joiner,
+          class Overflow = no_overflow>
 struct hash_join {
     using flow = typename Joiner::flow;
 
@@ -25,14 +28,19 @@ struct hash_join {
     Rows rows;      ///< how right rows are kept: `make()`
     Joiner joiner;  ///< how rows are paired: `make()`
     bool full = false;
+    [[no_unique_address]] Overflow overflow{};
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
         auto kept = rows.make();
         auto groups = right_keys.make_table();
         row_chains chains;
+        [[maybe_unused]] auto spill = overflow.make(context);
         right.run(context, [&](auto& unit) {
             right_keys.prepare(context, unit);
+            if constexpr (Overflow::can_spill) {
+                if (spill.takes(right_keys.keyed(unit), kept, &groups, &chains)) return flow_signal::more;
+            }
             if constexpr (requires { right_keys.prefetch(groups, unit); }) right_keys.prefetch(groups, unit);
             Right::flow::for_each(unit, [&](auto const& row) {
                 auto&& key = right_keys.get(context, row);
@@ -44,6 +52,9 @@ struct hash_join {
             });
             return flow_signal::more;
         });
+        if constexpr (Overflow::can_spill) {
+            if (spill.is_active()) return spill.finish(context, left, &left_keys, joiner, sink);
+        }
         chains.settle();
         if constexpr (requires { groups.settle(); }) groups.settle();
 

@@ -6,7 +6,7 @@
 namespace phantomdb::exec {
 
 /// For conditions without an equality, and for cross joins. O(left × right).
-template <class Left, class Right, class Rows, class Joiner>
+template <class Left, class Right, class Rows, class Joiner, class Overflow = no_overflow>
 struct loop_join {
     using flow = typename Joiner::flow;
 
@@ -15,14 +15,22 @@ struct loop_join {
     Rows rows;
     Joiner joiner;
     bool full = false;
+    [[no_unique_address]] Overflow overflow{};
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
         auto kept = rows.make();
+        [[maybe_unused]] auto spill = overflow.make(context);
         right.run(context, [&](auto& unit) {
+            if constexpr (Overflow::can_spill) {
+                if (spill.takes({unit, {}, {}}, kept, nullptr, nullptr)) return flow_signal::more;
+            }
             Right::flow::for_each(unit, [&](auto const& row) { kept.push(context, row); });
             return flow_signal::more;
         });
+        if constexpr (Overflow::can_spill) {
+            if (spill.is_active()) return spill.finish(context, left, nullptr, joiner, sink);
+        }
         auto pairs = joiner.make();
         flow_signal answer = left.run(context, [&](auto& unit) {
             pairs.begin(unit);

@@ -36,7 +36,7 @@ public:
     flow_signal run(dynamic_context& context, chunk_sink sink) {
         std::vector<piece> pieces = pieces_of(context);
         bool const is_all_here = std::ranges::all_of(pieces, &piece::is_here);
-        if (!is_all_here && !has_own_writes(context.shared.view) && prepare_request(context))
+        if (!is_all_here && !has_unstored_writes(context.shared.view) && prepare_request(context))
             return run_spread(context, pieces, sink);
         count(context, &operator_counters::shards_here, pieces.size());
         return here_.run(context, {}, sink);  // the view fetches what this node lacks
@@ -102,10 +102,12 @@ private:
         return pieces;
     }
 
-    /// Indexes need no look: their entries change with their tables, and one that is being built is on no map yet.
-    bool has_own_writes(sql_view const& view) const {
+    bool has_unstored_writes(sql_view const& view) const {
+        auto const differs = [&](auto const& object) {
+            return view.has_unstored_writes(storage::object_prefix(object.id), storage::object_end(object.id));
+        };
         return std::ranges::any_of(code_.tables, [&](auto const& entry) {
-            return view.has_own_writes(storage::object_prefix(entry.second.id), storage::object_end(entry.second.id));
+            return differs(entry.second) || std::ranges::any_of(entry.second.indexes, differs);
         });
     }
 

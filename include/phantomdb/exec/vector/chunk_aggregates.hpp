@@ -1,8 +1,8 @@
 /// @file Defines `chunk_aggregates`: the states of all aggregates of a `hash_aggregate`, for chunks.
 #pragma once
 
-#include <phantomdb/exec/interruptible_sort.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
+#include <phantomdb/exec/vector/spill/aggregate_input.hpp>
 #include <phantomdb/functions/aggregate.hpp>
 
 #include <cstddef>
@@ -29,6 +29,7 @@ struct chunk_aggregate {
     bool distinct = false;
     std::optional<chunk_flow::order_reader> order;  ///< ORDER BY inside the call
     sql_type result{};
+    bool collects = false;  ///< Its state grows with each row.
 };
 
 /// The recipe; `make` gives the states for one run.
@@ -45,11 +46,6 @@ struct chunk_aggregates {
                 columns_[i].kernel = call.kernel;
                 columns_[i].stride =
                     (call.kernel->size + call.kernel->alignment - 1) / call.kernel->alignment * call.kernel->alignment;
-                if (call.distinct) {
-                    std::vector<sql_type> types{{type_id::int8, -1}};
-                    types.insert(types.end(), call.argument_types.begin(), call.argument_types.end());
-                    columns_[i].seen.emplace(datum_keys(types));
-                }
             }
         }
         states(states const&) = delete;
@@ -62,6 +58,12 @@ struct chunk_aggregates {
         }
 
         std::size_t size() const { return size_; }
+        /// Returns the memory that the states may need for their next step of growth.
+        std::size_t peak_bytes() const {
+            std::size_t bytes = collected_bytes_;
+            for (column const& c : columns_) bytes += size_ * (2 * c.stride + (c.kernel->destroy != nullptr ? 32 : 0));
+            return bytes;
+        }
 
         void grow(std::size_t groups) {
             for (auto& c : columns_) {
@@ -97,15 +99,7 @@ struct chunk_aggregates {
             aggregate_kernel const* kernel = nullptr;
             std::size_t stride = 0, room = 0;
             std::unique_ptr<std::byte[], detail::release_states> bytes;
-            std::optional<group_table<datum_keys>> seen;  // DISTINCT: (group, arguments)
-            // ORDER BY: rows wait here until all have come
-            struct waiting {
-                std::string key;
-                std::uint32_t group;
-                std::size_t row;
-            };
-            std::vector<waiting> queue;
-            std::unique_ptr<tuple_store> queued;
+            std::unique_ptr<aggregate_input> input;  // Only a call with DISTINCT or ORDER BY has one.
 
             std::byte* at(std::size_t n) { return bytes.get() + n * stride; }
             void enlarge(std::size_t used, std::size_t least) {
@@ -127,73 +121,33 @@ struct chunk_aggregates {
                 call.filter.narrow(context, rows);
                 if (rows.count == 0) continue;
                 call.arguments.prepare(context, rows);
-                std::vector<std::uint16_t> fresh;
-                if (call.distinct) {
-                    keep_fresh(call, c, rows, groups, fresh);
-                    rows.selection = fresh.data();
-                    rows.count = fresh.size();
-                }
-                if (call.order) {
-                    enqueue(context, call, c, rows, groups);
+                if (call.collects && groups != nullptr) count_collected(call, rows);
+                aggregate_rows const work{call.arguments.inputs(), rows.selection, rows.count,
+                                          c.bytes.get(),           c.stride,       groups};
+                if (!call.distinct && !call.order) {
+                    call.kernel->add(context.call, work);
                     continue;
                 }
-                call.kernel->add(context.call, {call.arguments.inputs(), rows.selection, rows.count, c.bytes.get(),
-                                                c.stride, groups});
+                if (!c.input)
+                    c.input = std::make_unique<aggregate_input>(*call.kernel, call.argument_types, call.distinct,
+                                                                call.order ? &*call.order : nullptr, context.spill());
+                c.input->add(context, rows, work);
             }
         }
-        void keep_fresh(chunk_aggregate& call, column& c, chunk const& rows, std::uint32_t const* groups,
-                        std::vector<std::uint16_t>& fresh) {
-            std::vector<nullable_datum> key(call.argument_types.size() + 1);
-            for (std::size_t k = 0; k < rows.count; ++k) {
-                std::size_t row = rows.row(k);
-                auto arguments = call.arguments.get(row);
-                key[0] = datum{static_cast<std::int64_t>(groups != nullptr ? groups[row] : 0)};
-                std::copy(arguments.begin(), arguments.end(), key.begin() + 1);
-                if (c.seen->insert(std::span<nullable_datum const>(key)).second) {
-                    fresh.push_back(static_cast<std::uint16_t>(row));
-                }
+
+        /// Estimates what an aggregate such as `string_agg` keeps outside of its states.
+        void count_collected(chunk_aggregate const& call, chunk const& rows) {
+            for (std::size_t k = 0; k < call.argument_types.size(); ++k) {
+                nullable_datum const sample = cell_at(call.arguments.inputs()[k], rows.row(0));
+                bool const is_text = !sample.null && physical_of(call.argument_types[k].id) == physical::text;
+                collected_bytes_ += rows.count * 2 * (sizeof(datum) + (is_text ? sample.value.t.size() : 0));
             }
         }
-        void enqueue(dynamic_context& context, chunk_aggregate& call, column& c, chunk const& rows,
-                     std::uint32_t const* groups) {
-            if (!c.queued) c.queued = std::make_unique<tuple_store>(call.argument_types);
-            call.order->prepare(context, rows);
-            std::vector<nullable_datum> kept;
-            for (std::size_t k = 0; k < rows.count; ++k) {
-                std::size_t row = rows.row(k);
-                auto arguments = call.arguments.get(row);
-                kept.assign(arguments.begin(), arguments.end());
-                typename column::waiting entry;
-                call.order->append(context, entry.key, chunk_row{&rows, row});
-                entry.group = groups != nullptr ? groups[row] : 0;
-                entry.row = c.queued->push(kept);
-                c.queue.push_back(std::move(entry));
-            }
-        }
+
         void finish_ordered(dynamic_context& context) {
             ordered_done_ = true;
-            for (std::size_t i = 0; i < columns_.size(); ++i) {
-                column& c = columns_[i];
-                interruptible_sort(context.call, c.queue.begin(), c.queue.end(), [](auto const& a, auto const& b) {
-                    int order = a.key.compare(b.key);
-                    return order != 0 ? order < 0 : a.row < b.row;
-                });
-                chunk_builder rows(recipe_.calls[i].argument_types);
-                std::vector<std::uint32_t> groups(chunk_capacity);
-                auto pass = [&] {
-                    if (rows.size() == 0) return;
-                    chunk& unit = rows.take();
-                    c.kernel->add(context.call,
-                                  {unit.columns, nullptr, unit.count, c.bytes.get(), c.stride, groups.data()});
-                    rows.clear();
-                };
-                for (auto const& entry : c.queue) {
-                    groups[rows.size()] = entry.group;
-                    for (std::size_t k = 0; k < rows.width(); ++k) rows.put(k, c.queued->at(entry.row, k));
-                    rows.next_row();
-                    if (rows.full()) pass();
-                }
-                pass();
+            for (column& c : columns_) {
+                if (c.input) std::exchange(c.input, nullptr)->finish(context, c.bytes.get(), c.stride);
             }
         }
 
@@ -201,7 +155,7 @@ struct chunk_aggregates {
         std::vector<column> columns_;
         std::vector<std::uint32_t> numbers_;
         std::vector<nullable_datum> results_;
-        std::size_t size_ = 0;
+        std::size_t size_ = 0, collected_bytes_ = 0;
         bool ordered_done_ = false;
     };
 

@@ -7,6 +7,7 @@
 #include <phantomdb/exec/vector/chunk_joiner.hpp>
 #include <phantomdb/exec/vector/datum_key.hpp>
 #include <phantomdb/exec/vector/dynamic_expression.hpp>
+#include <phantomdb/exec/vector/spill/deferred_rows.hpp>
 #include <phantomdb/query/ir.hpp>
 
 #include <numeric>
@@ -158,6 +159,8 @@ struct chunk_flow {
         hashed_key get(context&, chunk_row const& r) const {
             return {expressions_.inputs(), r.number, hashes_[r.number]};
         }
+        keyed_chunk keyed(chunk const& unit) const { return {unit, expressions_.inputs(), hashes_}; }
+        std::vector<sql_type> const& types() const { return types_; }
         group_table<datum_keys> make_table() const { return group_table<datum_keys>(datum_keys(types_)); }
         std::size_t size() const { return types_.size(); }
         static bool is_null(hashed_key const& key) {

@@ -106,6 +106,12 @@ public:
         return rows.count == 0 ? flow_signal::more : sink(rows);
     }
 
+    /// Returns the left row from which a row comes that the sink is looking at.
+    std::size_t left_row_of(std::size_t row) const { return tests_ ? row : pairs_[row].left; }
+    bool passes_left_units() const { return tests_ && !recipe_.mirrored; }
+    /// Returns whether `unmatched_right` passes this row on.
+    bool keeps_right(std::size_t number) const { return is_marked(number) == (recipe_.kind == query::join_kind::semi); }
+
     /// Full and mirrored joins, after the last unit: the right rows that nothing matched; of a semi join the others.
     template <class Store, class Sink>
     flow_signal unmatched_right(dynamic_context& c, Store const& rows, Sink& sink) {
@@ -113,7 +119,7 @@ public:
             c.call.check_cancelled();
             c.call.memory.reset();
             for (out_.clear(); n < rows.size() && !out_.full(); ++n) {
-                if (is_marked(n) != (recipe_.kind == query::join_kind::semi)) continue;
+                if (!keeps_right(n)) continue;
                 for (std::size_t i = 0; i < out_.width(); ++i) {
                     out_.put(i, i < left_width_ ? nullable_datum{} : rows[n].at(i - left_width_));
                 }

@@ -6,6 +6,7 @@
 #include <phantomdb/exec/vector/operator_observer.hpp>
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/query/ir.hpp>
+#include <phantomdb/storage/spill/key_set.hpp>
 #include <phantomdb/table/relation_usage.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
 #include <phantomdb/table/table_access.hpp>
@@ -16,7 +17,6 @@
 #include <span>
 #include <string>
 #include <type_traits>
-#include <unordered_set>
 #include <vector>
 
 namespace phantomdb::cluster {
@@ -26,6 +26,7 @@ class placed_rows;
 namespace phantomdb::exec {
 
 class reservation_ledger;
+class row_buffer;
 class table_writer;
 
 /// Rows and time of one operator, for EXPLAIN ANALYZE. One thread writes them. Others may call `progress` meanwhile, so the members that
@@ -60,14 +61,14 @@ struct statement_state {
     sql_view view;  ///< what the statement sees, whatever it writes meanwhile
     table_writer& writer;
     std::span<nullable_datum const> parameters;
-    std::vector<nullable_datum> outer;                           ///< columns of outer rows that subqueries use, by slot
-    std::map<query::node, std::shared_ptr<tuple_store>> common;  ///< finished CTEs, by relation
-    std::map<query::node, tuple_store*> working;                 ///< the round a recursive CTE reads, by its number
-    std::uint64_t execution = 0;                                 ///< differs from one run of an executable to the next
-    std::uint64_t changed_rows = 0;                              ///< by insert, update, erase at the root
+    std::vector<nullable_datum> outer;                    ///< columns of outer rows that subqueries use, by slot
+    std::map<query::node, std::shared_ptr<void>> common;  ///< finished CTEs, by relation
+    std::map<query::node, row_buffer*> working;           ///< the round a recursive CTE reads, by its number
+    std::uint64_t execution = 0;                          ///< differs from one run of an executable to the next
+    std::uint64_t changed_rows = 0;                       ///< by insert, update, erase at the root
     /// Keys of the rows that UPDATE and DELETE have changed. Each is changed once, however often it joins, and by the first part of
     /// the statement that comes to it.
-    std::unordered_set<std::string> changed{};
+    storage::key_set changed{};
     std::vector<operator_counters>* counters = nullptr;  ///< by plan node; null: nobody asked
     usage_counters* usage = nullptr;                     ///< null: nobody asked
     operator_clock timing = operator_clock::exact;       ///< for `counters`
@@ -77,6 +78,8 @@ struct statement_state {
     mvcc::interrupt const* cancel = nullptr;             ///< ends waits for `holders`
     bool wants_first_rows = false;                       ///< it may never be read to its end
     std::vector<std::uint64_t> outer_versions{};         ///< It counts the rows that each slot of `outer` has held.
+    /// Expressions outlive a run in the statement cache, so the statement owns their rows and spill files.
+    std::vector<std::shared_ptr<void>> subquery_results{};
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free
@@ -85,6 +88,7 @@ struct dynamic_context {
     statement_state& shared;
     call_context call;
 
+    storage::spill_account* spill() const { return call.session.spill; }
     dynamic_context with_memory(arena& scratch) const { return {shared, call.with_memory(scratch)}; }
 };
 

@@ -226,6 +226,7 @@ private:
     compiled locked_by_cursor(node number, compiled child);
 
     // joins (plan_compiler_joins.ipp)
+    bool may_stop_early(node number) const;
     bool pairs_one_by_one(plan::plan_node const& join);
     compiled joined(node number);
     compiled looked_up(node number, compiled left);

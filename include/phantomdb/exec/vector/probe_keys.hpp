@@ -104,6 +104,22 @@ public:
         hash_keys(expressions_.inputs(), types_, unit, hashes_);
     }
 
+    /// Prepares the keys for a right side that has spilled, and leaves the rows whose hash `may_match`.
+    template <class MayMatch>
+    void prepare_filtered(dynamic_context& context, chunk& unit, MayMatch const& may_match) {
+        columns_.decode(unit, read_);
+        key_reader::prepare(context, unit);
+        selection_.resize(chunk_capacity);
+        std::size_t count = 0;
+        detail::each_row(unit.selection, unit.count, [&](std::size_t row) {
+            selection_[count] = static_cast<std::uint16_t>(row);
+            count += may_match(hashes_[row]);
+        });
+        unit.selection = selection_.data();
+        unit.count = count;
+        columns_.finish(unit);
+    }
+
     /// After `prefetch`: has the processor fetch the first partner that each row will most likely have.
     void prefetch_partners(group_table<datum_keys> const& table, chunk const& unit, row_chains const& chains,
                            chunk_flow::row_store const& rows) const {

@@ -8,6 +8,8 @@
 #include <phantomdb/exec/vector/any_operator.hpp>
 #include <phantomdb/exec/vector/datum_key.hpp>
 #include <phantomdb/exec/vector/dynamic_expressions.hpp>
+#include <phantomdb/exec/vector/spill/row_buffer.hpp>
+#include <phantomdb/exec/vector/spill/row_set.hpp>
 
 #include <optional>
 
@@ -157,11 +159,16 @@ public:
           compare_(compare),
           all_(all),
           element_(element),
-          hashed_(hashed && independent),
-          rows_({element}) {}
+          hashed_(hashed && independent) {}
 
     kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
         kernel_input in = operand_->evaluate(context, rows);
+        if (lifetime_.expired()) {
+            auto fresh = std::make_shared<result>(element_, context.spill());
+            lifetime_ = context.shared.subquery_results.emplace_back(fresh);
+            result_ = fresh.get();
+            known_for_ = {UINT64_MAX, 0};
+        }
         for (std::size_t i = 0; i < rows.count; ++i) {
             std::size_t row = rows.row(i);
             if (!remembered(context)) {
@@ -175,32 +182,39 @@ public:
     }
 
 private:
+    struct result {
+        result(sql_type element, storage::spill_account* account) : rows({element}, account) {}
+
+        row_buffer rows;
+        std::optional<row_set> set;
+    };
+
     void fetch(dynamic_context& context) {
-        rows_.clear();
+        result_->rows.clear();
         null_element_ = false;
-        if (hashed_) set_.emplace(datum_keys({element_}));
+        if (hashed_) result_->set.emplace(std::vector{element_}, context.spill());
         run(context, [&](chunk& unit) {
             for (std::size_t i = 0; i < unit.count; ++i) {
                 nullable_datum cell = unit.at(0, unit.row(i));
                 null_element_ = null_element_ || cell.null;
-                if (!hashed_) rows_.push(chunk_row{&unit, unit.row(i)});
-                else if (!cell.null) set_->insert(std::span<nullable_datum const>(&cell, 1));
+                if (!hashed_) result_->rows.push(chunk_row{&unit, unit.row(i)});
+                else if (!cell.null) result_->set->insert({&cell, 1});
             }
             return flow_signal::more;
         });
     }
     nullable_datum look_up(nullable_datum cell) const {
-        if (set_->size() == 0 && !null_element_) return datum{std::int64_t{0}};
+        if (result_->set->empty() && !null_element_) return datum{std::int64_t{0}};
         if (cell.null) return {};
-        if (set_->find(std::span<nullable_datum const>(&cell, 1)) != set_->none) return datum{std::int64_t{1}};
+        if (result_->set->contains({&cell, 1})) return datum{std::int64_t{1}};
         return null_element_ ? nullable_datum{} : nullable_datum{datum{std::int64_t{0}}};
     }
     nullable_datum judge(dynamic_context& context, kernel_input const& in, std::size_t row) {
         nullable_datum left = cell_at(in, row);
         bool unknown = false;
         long_loop pace;
-        for (std::size_t n = 0; n < rows_.size(); ++n, pace.step(16)) {
-            nullable_datum right = rows_.at(n, 0);
+        for (std::size_t n = 0; n < result_->rows.size(); ++n, pace.step(16)) {
+            nullable_datum right = row_decoder(result_->rows.at(n)).next();
             std::uint8_t left_null = left.null, right_null = right.null, null = 0;
             kernel_input inputs[2] = {{&left.value, &left_null, 0, in.type}, {&right.value, &right_null, 0, element_}};
             datum held;
@@ -216,8 +230,8 @@ private:
     bool all_;
     sql_type element_;
     bool hashed_;
-    tuple_store rows_;
-    std::optional<group_table<datum_keys>> set_;
+    std::weak_ptr<void> lifetime_;
+    result* result_ = nullptr;
     bool null_element_ = false;
 };
 

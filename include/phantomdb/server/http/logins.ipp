@@ -34,6 +34,10 @@ struct logins::entry {
 
     sql::session_options with_hooks(sql::session_options options) {
         options.on_terminate = [this] { is_terminated = true; };
+        options.on_temporary_file = [&events = log](std::string_view path, std::uint64_t bytes) {
+            events.write(log_level::info, "temporary file",
+                         {{"path", std::string(path)}, {"bytes", static_cast<std::int64_t>(bytes)}});
+        };
         options.on_logged_statement = [this](std::string_view text) {
             log.write(log_level::info, "statement", session.log_subject(), {{"statement", loggable(text)}});
         };

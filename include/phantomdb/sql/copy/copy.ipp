@@ -11,6 +11,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
 #include <phantomdb/table/lock_batches.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
@@ -193,7 +194,8 @@ std::vector<std::int16_t> copied_columns(schema::table_descriptor const& table, 
 
 class copy_out_sink final : public result_sink {
 public:
-    copy_out_sink(session_core& session, ast node, result_sink& real) : session_(session), node_(node), real_(real) {}
+    copy_out_sink(session_core& session, ast node, result_sink& real, schema::object_id table)
+        : session_(session), node_(node), real_(real), report_(session, maintenance_work::kind::copy_to, table) {}
 
     void begin_rows(std::vector<result_column> const& columns) override {
         request_ = request_of(node_, columns);
@@ -219,6 +221,7 @@ public:
             ++count;
             send();
         }
+        report_.copied(std::exchange(unreported_bytes_, 0), count, 0);
         return true;
     }
     void finish() {
@@ -235,12 +238,15 @@ private:
     void send() {
         if (encoding_ != nullptr && !is_binary()) line_ = encoding_->encode(line_);
         real_.copy_out(line_);
+        unreported_bytes_ += line_.size();
         line_.clear();
     }
 
     session_core& session_;
     ast node_;
     result_sink& real_;
+    work_report report_;
+    std::uint64_t unreported_bytes_ = 0;
     copy_request request_;
     text_encoding const* encoding_ = nullptr;
     std::optional<copy_writer> writer_;
@@ -250,6 +256,7 @@ private:
 std::string run_copy_out(session_core& session, prepared_statement const& prepared, result_sink& sink) {
     ast node = prepared.node();
     std::shared_ptr<prepared_statement const> source;
+    schema::object_id source_table = 0;
     if (node["query"]) {
         source = inner_statement(prepared, node["query"]);
         if (!source->node().is("SelectStmt") && source->node().list("returningList").empty())
@@ -282,8 +289,9 @@ std::string run_copy_out(session_core& session, prepared_statement const& prepar
         made->script = parse("SELECT " + list + " FROM ONLY " + from);
         made->parsed = made->script.statements().front();
         source = std::move(made);
+        source_table = table->id;
     }
-    copy_out_sink out(session, node, sink);
+    copy_out_sink out(session, node, sink, source_table);
     run_query(session, *source, {}, out);
     out.finish();
     return "COPY " + std::to_string(out.count);
@@ -467,16 +475,18 @@ public:
           advice_(request) {}
 
     /// Rows that were added.
-    std::uint64_t run(result_sink& from) {
+    std::uint64_t run(result_sink& from, work_report& report) {
         try {
             std::string piece;
             for (bool more = true; more;) {
                 session_.cancel.check();
                 reader_.expect_line();
                 more = from.copy_in(piece);
+                std::size_t const bytes = more ? piece.size() : 0;
                 reader_.feed(more ? decoder_.decode(std::move(piece)) : decoder_.finish());
                 if (!more) reader_.end();
                 while (reader_.next(fields_)) take_line();
+                report.copied(bytes, count_, excluded_);
             }
         } catch (error& wrong) {
             explain(wrong);
@@ -496,6 +506,7 @@ private:
         if (fields_.size() > request_.columns.size())
             throw error(errc::bad_copy_file_format, "extra data after last expected column");
         if (target_.add(fields_, column_)) ++count_;
+        else ++excluded_;
         advice_.see_row(fields_);
     }
 
@@ -547,13 +558,13 @@ private:
     copy_advice advice_;
     std::vector<copy_field> fields_;
     std::string column_;
-    std::uint64_t count_ = 0;
+    std::uint64_t count_ = 0, excluded_ = 0;
     bool header_ = request_.header, delimiter_ends_lines_ = false, is_first_row_ = true;
 };
 
 /// The same as `copy_import` for the binary form.
 std::uint64_t import_binary_copy(session_core& session, std::string const& table, std::size_t columns,
-                                 copy_target& target, result_sink& from) {
+                                 copy_target& target, result_sink& from, work_report& report) {
     binary_copy_reader reader(columns);
     std::vector<copy_field> fields;
     std::string piece, column;
@@ -567,6 +578,7 @@ std::uint64_t import_binary_copy(session_core& session, std::string const& table
             for (; reader.next(fields); ++line) {
                 if (target.add(fields, column)) ++count;
             }
+            report.copied(more ? piece.size() : 0, count, line - 1 - count);
         }
     } catch (error& wrong) {
         if (wrong.context.empty() && reader.is_past_header())
@@ -622,8 +634,10 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
 
     copy_target target(session, table, ordinals, is_binary, condition ? &*condition : nullptr);
     target.set_use(use);
-    std::uint64_t const count = is_binary ? import_binary_copy(session, table->name, ordinals.size(), target, sink)
-                                          : copy_import(session, *table, request, std::move(decoder), target).run(sink);
+    work_report report(session, maintenance_work::kind::copy_from, table->id);
+    std::uint64_t const count =
+        is_binary ? import_binary_copy(session, table->name, ordinals.size(), target, sink, report)
+                  : copy_import(session, *table, request, std::move(decoder), target).run(sink, report);
     target.finish();
     return "COPY " + std::to_string(count - target.left_out());
 }

@@ -1,4 +1,5 @@
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/exec/vector/spill/row_buffer.hpp>
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/define/materialized_view.hpp>
 #include <phantomdb/sql/define/rows.hpp>
@@ -89,14 +90,9 @@ void fill_materialized(session_context& session, schema::table_descriptor const&
             .with_hint("Drop it and create it again.");
     }
     for (auto const& column : table.columns) source.assigned_to.push_back(column.type);
-    exec::tuple_store rows(source.assigned_to);
-    std::vector<nullable_datum> cells(table.columns.size());
+    exec::row_buffer rows(source.assigned_to, session.facts.spill);
     each_row_of(session, source, {}, [&](schema::row_reference row) {
-        for (std::size_t column = 0; column < cells.size(); ++column) {
-            cells[column].value = row.values[column];
-            cells[column].null = row.nulls[column] != 0;
-        }
-        rows.push(cells);
+        rows.push_cells([row](std::size_t column) { return row.at(column); });
     });
     empty_materialized(session, table);
     auto const layout = session.layouts.of(session.catalog().table(table.id));
@@ -105,11 +101,7 @@ void fill_materialized(session_context& session, schema::table_descriptor const&
     std::vector<std::uint8_t> nulls(table.columns.size());
     for (std::size_t row = 0; row < rows.size(); ++row) {
         session.cancel.check();
-        for (std::size_t column = 0; column < values.size(); ++column) {
-            nullable_datum const cell = rows.at(row, column);
-            values[column] = cell.value;
-            nulls[column] = cell.null;
-        }
+        exec::row_decoder(rows.at(row)).read(values, nulls);
         writer.insert(*layout, {values.data(), nulls.data()});
     }
     writer.finish();

@@ -10,7 +10,8 @@
 namespace phantomdb::sql::ddl {
 
 /// Adds the entries of index number `index` for every row. `is_new`: under its id nothing was written before. 23505.
-void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new = true);
+void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new = true,
+                bool is_concurrent = false);
 /// 23514 if a row breaks the check, 23503 if one has no target.
 void verify_check(session_context& session, schema::table_descriptor const& table,
                   schema::check_descriptor const& check);

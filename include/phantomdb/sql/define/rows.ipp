@@ -1,4 +1,6 @@
+#include <phantomdb/exec/vector/spill/row_buffer.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
+#include <phantomdb/sql/define/concurrent_build.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/rows.hpp>
@@ -60,13 +62,17 @@ std::string written(schema::table_descriptor const& table) {
 
 }  // namespace
 
-void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new) {
+void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new,
+                bool is_concurrent) {
     if (session.catalog().table(table.id)->indexes[index].is_definition_only()) return;
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
     std::vector<datum> values;
     std::vector<std::uint8_t> nulls;
-    work_report report(session, maintenance_work::kind::create_index, table.id, table.indexes[index].id);
+    work_report report(
+        session,
+        is_concurrent ? maintenance_work::kind::create_index_concurrently : maintenance_work::kind::create_index,
+        table.id, table.indexes[index].id);
     std::uint64_t done = 0,
                   total = session.transaction()->view().estimate(table_begin(table.id), table_begin(table.id + 1));
     report.at(0, total);
@@ -74,6 +80,8 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
     auto const& target = layout->indexes[index];
     auto const builder =
         target.has_method() ? exec::method_of(target).make_builder({*layout, target, &session.core()}) : nullptr;
+    std::optional<concurrent_build> concurrent;
+    if (is_concurrent) concurrent.emplace(session, *layout, index);
     auto const put = [&](std::string_view key, std::string_view bytes) { build.put(key, bytes); };
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
         for (storage::slice const& row : rows) {
@@ -84,6 +92,8 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
         }
     });
     if (builder) builder->finish(put);
+    build.write_sorted(*layout, index, [&](std::uint64_t written) { report.at(written, done, true); });
+    if (concurrent) concurrent->finish(build);
     build.finish();
     if (!builder || !table.indexes[index].is_exclusion()) return;
     exec::table_writer writer(session.writing());
@@ -267,12 +277,15 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
              std::string const& query, value_change const& change, bool is_definition) {
     require_newest_rows(session, before.id);
     run_pending_checks(session, before);
+    work_report report(session, maintenance_work::kind::rewrite, before.id);
     // The new rows are made first: writing them while reading would mix the two.
-    exec::tuple_store rows([&] {
-        std::vector<sql_type> types;
-        for (auto const& column : after.columns) types.push_back(column.type);
-        return types;
-    }());
+    exec::row_buffer rows(
+        [&] {
+            std::vector<sql_type> types;
+            for (auto const& column : after.columns) types.push_back(column.type);
+            return types;
+        }(),
+        session.facts.spill);
     std::vector<std::size_t> living;
     for (std::size_t i = 0; i < after.columns.size(); ++i) {
         if (!after.columns[i].dropped) living.push_back(i);
@@ -313,12 +326,8 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     std::vector<datum> values(after.columns.size());
     std::vector<std::uint8_t> nulls(after.columns.size());
     for (std::size_t r = 0; r < rows.size(); ++r) {
-        session.cancel.check();
-        for (std::size_t c = 0; c < values.size(); ++c) {
-            nullable_datum cell = rows.at(r, c);
-            values[c] = cell.value;
-            nulls[c] = cell.null;
-        }
+        if (r % 256 == 0) report.at(r, rows.size());
+        exec::row_decoder(rows.at(r)).read(values, nulls);
         try {
             writer.insert_stored(*layout, {values.data(), nulls.data()});
         } catch (error& wrong) {

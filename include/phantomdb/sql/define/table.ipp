@@ -17,6 +17,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
+#include <phantomdb/table/index/unfinished_indexes.hpp>
 
 #include <algorithm>
 
@@ -252,8 +253,10 @@ std::string create_index(session_context& session, ast node, std::string_view te
     if (node.flag("concurrent") && before->is_partitioned())
         throw error(errc::feature_not_supported,
                     "cannot create index on partitioned table \"" + before->name + "\" concurrently");
-    if (node.flag("concurrent")) note_waiting_writers(session);
-    session.lock_for_definition(before->id);
+    bool const is_concurrent = node.flag("concurrent") && session.level == mvcc::isolation::read_committed;
+    if (node.flag("concurrent") && !is_concurrent) note_waiting_writers(session);
+    if (is_concurrent) session.transaction()->lock(exec::concurrent_build_lock_key(before->id));
+    else session.lock_for_definition(before->id);
     schema::table_descriptor table = *session.edit().now().table(before->id);
     schema::index_descriptor index = read_index(session, table, node, text);
     std::string given(node.text("idxname"));
@@ -272,7 +275,7 @@ std::string create_index(session_context& session, ast node, std::string_view te
     table.indexes.push_back(index);
     session.edit().put(table);
     session.finish_edit();
-    fill_index(session, *session.catalog().table(table.id), table.indexes.size() - 1);
+    fill_index(session, *session.catalog().table(table.id), table.indexes.size() - 1, true, is_concurrent);
     pass_index_down(session, table.id, index.id, !node["relation"].flag("inh"));
     return "CREATE INDEX";
 }

@@ -15,6 +15,9 @@ struct session::state : session_core {
     using session_core::session_core;
 };
 
+/// Returns an error that names the memory limit and what uses it.
+error out_of_memory_error(session_core const& session);
+
 /// Puts the sink in place for the length of a call, and turns whatever goes wrong into an `error`.
 template <class Work>
 auto guarded(session_core& session, result_sink* sink, Work work) {
@@ -41,7 +44,7 @@ auto guarded(session_core& session, result_sink* sink, Work work) {
     } catch (std::bad_alloc const&) {
         session.fail();
         session.watch.count_error(errc::out_of_memory);
-        throw error(errc::out_of_memory, "out of memory");
+        throw out_of_memory_error(session);
     } catch (std::exception const& wrong) {
         session.fail();
         session.watch.count_error(errc::internal_error);

@@ -1,8 +1,10 @@
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <phantomdb/env/posix.hpp>
+#include <phantomdb/storage/spill/memory_budget.hpp>
 
 #include <fmt/format.h>
 
@@ -20,7 +22,33 @@ std::uint64_t random_seed() {
     return seed;
 }
 
+std::shared_ptr<storage::spill_account> open_spill_account(name_context const& session) {
+    storage::spill_account const* const of_shard = session.shared.shard->spill_account();
+    if (of_shard == nullptr) return nullptr;
+    auto account = std::make_shared<storage::spill_account>(of_shard->space);
+    account->on_removal = [&usage = session.shared.usage, &logged_bytes = account->logged_file_bytes,
+                           database = session.database,
+                           log = session.options.on_temporary_file](std::string const& path, std::uint64_t bytes) {
+        usage.spilled(database, bytes);
+        if (log && bytes >= logged_bytes) log(path, bytes);
+    };
+    return account;
+}
+
 }  // namespace
+
+error out_of_memory_error(session_core const& session) {
+    env::memory_gauge::exemption const for_the_message;
+    return error(errc::out_of_memory, "out of memory")
+        .with_detail(fmt::format("The limit is {} MB. Without this statement, the process uses {} MB, including {} MB "
+                                 "for the cache and {} MB for sorts, hash tables and write sets.",
+                                 env::memory_gauge::limit() >> 20, env::memory_gauge::total() >> 20,
+                                 session.shared.shard->store_statistics().memory_bytes >> 20,
+                                 storage::memory_budget::granted_bytes() >> 20))
+        .with_hint(
+            "Some data cannot spill to disk, such as one large value or the queue of AFTER triggers. Do less in one "
+            "statement, or raise phantomdb.query_memory.");
+}
 
 session_core::session_core(instance::shared_state& where, session_options wanted)
     : session_context(*this, where, std::move(wanted)),
@@ -63,6 +91,8 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     look_at_group();
     facts.user = facts.session_user = options.user;
     facts.database = options.database;
+    spill = open_spill_account(*this);
+    facts.spill = spill.get();
     settings.on_role_change = [this] { settle_roles(); };
     ddl::apply_stored_role(*this);
     settings.on_reported_change = [this](std::string_view name, std::string const& now) {

@@ -180,6 +180,22 @@ void add_fragment_lines(plan::explained_node& node, std::vector<plan::fragment> 
                                             " received rows=" + std::to_string(counted.rows_received));
 }
 
+/// Counts the session's use of temporary files in PostgreSQL's blocks of 8 kB.
+struct temporary_blocks {
+    explicit temporary_blocks(storage::spill_account const* account)
+        : read(account != nullptr ? account->bytes_read.load() : 0),
+          written(account != nullptr ? account->bytes_written.load() : 0) {}
+
+    /// Turns the byte counts at construction into the blocks since then.
+    void stop(storage::spill_account const* account) {
+        temporary_blocks const now(account);
+        read = (now.read - read + 8191) / 8192;
+        written = (now.written - written + 8191) / 8192;
+    }
+
+    std::uint64_t read, written;
+};
+
 void add_fragment_lines(plan::explained_node& root, session_core const& session, compiled_query const& query,
                         std::span<exec::operator_counters const> counters) {
     exec::sql_view const view = session.transaction()->view();
@@ -299,6 +315,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     double running = 0;
     debug::own_times own_times;
     exec::operator_times outside;
+    temporary_blocks temporary(session.facts.spill);
     if (analyze) {
         std::vector<exec::operator_counters> counters(query->plan.nodes.size());
         discarding_sink nowhere;
@@ -330,6 +347,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     } else {
         add_fragment_lines(root, session, *query, {});
     }
+    temporary.stop(session.facts.spill);
     auto shown = [](double ms) {
         char text[40];
         std::snprintf(text, sizeof text, "%.3f", ms);
@@ -342,6 +360,8 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         if (buffers) {
             written["Shared Hit Blocks"] = touched.hits;
             written["Shared Read Blocks"] = touched.reads;
+            written["Temp Read Blocks"] = temporary.read;
+            written["Temp Written Blocks"] = temporary.written;
         }
         top["Plan"] = std::move(written);
         if (!skipped.empty()) top["Settings"].emplace_object()["phantomdb.skip_rewrites"] = skipped;
@@ -352,10 +372,13 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         send_text_rows(sink, {"QUERY PLAN"}, rows, type_of_plan(node));
         return "EXPLAIN";
     }
-    if (buffers && touched.hits + touched.reads > 0) {
-        std::string counted = "shared";
+    if (buffers && touched.hits + touched.reads + temporary.read + temporary.written > 0) {
+        std::string counted = touched.hits + touched.reads > 0 ? "shared" : "";
         if (touched.hits > 0) counted += " hit=" + std::to_string(touched.hits);
         if (touched.reads > 0) counted += " read=" + std::to_string(touched.reads);
+        if (temporary.read + temporary.written > 0) counted += counted.empty() ? "temp" : ", temp";
+        if (temporary.read > 0) counted += " read=" + std::to_string(temporary.read);
+        if (temporary.written > 0) counted += " written=" + std::to_string(temporary.written);
         root.details.emplace_back("Buffers", std::move(counted));
     }
     if (profile) debug::add_time_lines(root, own_times);

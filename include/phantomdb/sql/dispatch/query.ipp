@@ -10,6 +10,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/kept_rows.hpp>
 #include <phantomdb/sql/session/nested_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
@@ -67,40 +68,13 @@ bool row_forwarder::take(exec::chunk const& unit) {
     return sink_.rows(block_);
 }
 
-void kept_rows::append(row_block const& block, std::vector<result_column> const& columns) {
-    for (std::size_t c = 0; c < columns_; ++c) {
-        column& into = cells_[c];
-        for (std::size_t i = 0; i < block.rows; ++i) {
-            bool null = block.nulls[c][i] != 0;
-            into.values.push_back(null ? datum{} : kept_in(text_, columns[c].type.id, block.columns[c][i]));
-            into.nulls.push_back(null);
-        }
-    }
-    rows_ += block.rows;
-}
-
-bool kept_rows::hand_over(std::size_t from, std::size_t count, result_sink& sink) const {
-    row_block block;
-    block.columns.resize(columns_);
-    block.nulls.resize(columns_);
-    for (std::size_t end = std::min(rows_, from + count); from < end;) {
-        block.rows = std::min(end - from, chunk_capacity);
-        for (std::size_t c = 0; c < columns_; ++c) {
-            block.columns[c] = cells_[c].values.data() + from;
-            block.nulls[c] = cells_[c].nulls.data() + from;
-        }
-        if (!sink.rows(block)) return false;
-        from += block.rows;
-    }
-    return true;
-}
-
 namespace {
 
 struct keeping_sink final : result_sink {
     kept_rows rows_kept;
     std::vector<result_column> const& columns;
-    explicit keeping_sink(std::vector<result_column> const& of) : rows_kept(of.size()), columns(of) {}
+    keeping_sink(std::vector<result_column> const& of, storage::spill_account* account)
+        : rows_kept(account), columns(of) {}
     void begin_rows(std::vector<result_column> const&) override {}
     bool rows(row_block const& block) override { return rows_kept.append(block, columns), true; }
 };
@@ -342,7 +316,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         open_large_objects const descriptors = session.large_objects;
         std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
-        keeping_sink kept(query->bound.columns);
+        keeping_sink kept(query->bound.columns, session.facts.spill);
         row_forwarder rows(kept, query->bound.columns, session.running.spare_block);
         std::uint64_t changed = 0;
         storage::lsn_type const snapshot = session.transaction()->snapshot_lsn();

@@ -109,6 +109,7 @@ void session_core::ensure_transaction() {
     how.synchronous = settings.active().synchronous_commit;
     how.lock_timeout = std::chrono::milliseconds(settings.active().lock_timeout_ms);
     how.cancel = &cancel;
+    how.spill = facts.spill;
     how.may_be_remote = serves;
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     auto const begin = [&] { transaction().emplace(shared.shard->begin(how)); };
@@ -125,6 +126,8 @@ void session_core::start_statement(bool reads) {
         if (block == block_state::implicit && !statement_ran) transaction_time = running.time;
     }
     settings.active().formats.now = transaction_time;
+    if (auto const& now = settings.active(); spill)
+        spill->configure(now.work_memory_kb, now.operator_memory_kb, now.temp_file_limit_kb, now.logged_temp_file_kb);
     if (!transaction()) return ensure_transaction();
     if (!is_attached()) transaction()->set_lock_timeout(std::chrono::milliseconds(settings.active().lock_timeout_ms));
     if (level != mvcc::isolation::read_committed) {
@@ -185,6 +188,7 @@ bool session_core::commit() {
         rollback();
         return false;
     }
+    std::shared_ptr<void> staged;  // A large commit is merged last, after other sessions have been told of it.
     try {
         complete_work();
         if (transaction()) {
@@ -192,6 +196,7 @@ bool session_core::commit() {
             cancellable const to_its_end(nullptr);
             if (!is_attached()) transaction()->set_synchronous(settings.active().synchronous_commit);
             write_last_records();
+            staged = transaction()->stage();
             notifications.before_commit();
             bool const tells_numbers =
                 took_number && !transaction()->has_writes() && settings.active().synchronous_commit;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
+#include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/instance_state.hpp>
@@ -112,7 +113,9 @@ readings::readings(instance::shared_state& shared)
     slots_at_risk = shared.slots.slots_at_risk;
     std::error_code unknown;
     if (auto const space = std::filesystem::space(shared.shard->directory(), unknown); !unknown) disk = space;
-    memory_bytes = std::max(env::memory_gauge::total(), static_cast<std::int64_t>(shard.memory_bytes));
+    memory_bytes = env::resident_memory();
+    if (memory_bytes == 0)
+        memory_bytes = std::max(env::memory_gauge::total(), static_cast<std::int64_t>(shard.memory_bytes));
     last_backup = last_backup_in(shared.shard->directory());
     refuses_writes =
         kept.disk_refuses_commits || std::ranges::any_of(troubles.tasks, &trouble_counts::task::refuses_writes);

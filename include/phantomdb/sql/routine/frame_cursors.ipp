@@ -38,7 +38,8 @@ std::shared_ptr<portal> frame::portal_of(step const& now, query_result const& an
     auto cursor = std::make_shared<portal>();
     cursor->statement = std::move(shown);
     cursor->columns = answer.columns;
-    cursor->rows = answer.pending ? answer.pending : std::make_shared<portal_rows>(answer.columns);
+    cursor->rows =
+        answer.pending ? answer.pending : std::make_shared<portal_rows>(answer.columns, session_.facts.spill);
     cursor->returns_rows = cursor->has_begun = true;
     cursor->tag = "SELECT 0";
     cursor->scrollable = now.what != step::kind::for_query && !now.flag;

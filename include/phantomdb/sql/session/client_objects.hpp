@@ -18,26 +18,6 @@ namespace phantomdb::sql {
 
 class portal_rows;
 
-/// Rows kept until they are asked for: results of cursors and of portals that were suspended.
-class kept_rows {
-public:
-    explicit kept_rows(std::size_t columns) : columns_(columns) {}
-    void append(row_block const& block, std::vector<result_column> const& columns);
-    std::size_t rows() const { return rows_; }
-    std::size_t bytes() const { return text_.reserved() + rows_ * columns_ * 17; }
-    /// Hands rows [from, from + count) to the sink in blocks; false if it said stop.
-    bool hand_over(std::size_t from, std::size_t count, result_sink& sink) const;
-
-private:
-    struct column {
-        std::vector<datum> values;
-        std::vector<std::uint8_t> nulls;
-    };
-    std::size_t columns_, rows_ = 0;
-    std::vector<column> cells_ = std::vector<column>(columns_);
-    arena text_;
-};
-
 /// A bound statement on its way: of the extended protocol, or a cursor of SQL.
 class portal {
 public:

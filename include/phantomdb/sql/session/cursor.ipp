@@ -13,10 +13,12 @@ namespace {
 struct portal_sink final : result_sink {
     portal& into;
     result_sink& real;
-    portal_sink(portal& kept, result_sink& outer) : into(kept), real(outer) {}
+    storage::spill_account* spill;
+    portal_sink(portal& kept, result_sink& outer, storage::spill_account* account)
+        : into(kept), real(outer), spill(account) {}
     void begin_rows(std::vector<result_column> const& columns) override {
         into.columns = std::make_shared<std::vector<result_column> const>(columns);
-        into.rows = std::make_shared<portal_rows>(into.columns);
+        into.rows = std::make_shared<portal_rows>(into.columns, spill);
     }
     bool rows(row_block const& block) override { return into.rows->append(block), true; }
     void on_notice(notice const& said) override { real.on_notice(said); }
@@ -32,8 +34,9 @@ bool is_data_exception(error const& wrong) {
 }
 
 /// Has `run` compute all rows of a portal now, up to the first that fails.
-void run_portal(portal& into, result_sink& sink, std::function<std::string(result_sink&)> const& run) {
-    portal_sink keeping(into, sink);
+void run_portal(session_core& session, portal& into, result_sink& sink,
+                std::function<std::string(result_sink&)> const& run) {
+    portal_sink keeping(into, sink, session.facts.spill);
     try {
         into.tag = run(keeping);
     } catch (error const& wrong) {
@@ -59,7 +62,7 @@ std::shared_ptr<portal_rows> open_lazily(session_core& session, prepared_stateme
                                          std::shared_ptr<compiled_query const> query,
                                          std::span<nullable_datum const> parameters, portal_rows::way_back way) {
     query = plan_for_portal(session, fit_plan(session, prepared, std::move(query), parameters), parameters);
-    return std::make_shared<portal_rows>(portal_rows::column_list(query, &query->bound.columns),
+    return std::make_shared<portal_rows>(portal_rows::column_list(query, &query->bound.columns), session.facts.spill,
                                          std::make_unique<lazy_query>(session, query, parameters), way);
 }
 
@@ -182,7 +185,7 @@ void begin_portal(session_core& session, portal& bound, result_sink& sink) {
     std::vector<nullable_datum> parameters;
     for (value const& one : bound.parameters) parameters.push_back(one.get());
     if (attach_rows(bound, start_lazy_query(session, *bound.statement, parameters))) return;
-    run_portal(bound, sink,
+    run_portal(session, bound, sink,
                [&](result_sink& into) { return run_statement(session, *bound.statement, parameters, into); });
 }
 
@@ -248,7 +251,7 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     else if (lazy_query::has_side_effects(*query))
         rows = open_with_side_effects(session, *made->statement, parameters, way);
     if (!attach_rows(*made, std::move(rows))) {
-        run_portal(*made, sink,
+        run_portal(session, *made, sink,
                    [&](result_sink& into) { return run_query(session, *made->statement, parameters, into); });
     }
     hide_row_keys(*made);
@@ -265,7 +268,7 @@ std::string run_fetch(session_core& session, ast node, result_sink& sink) {
     if (!from->has_begun && from->returns_rows && is_query(from->statement->node())) begin_portal(session, *from, sink);
     if (!from->has_begun || !from->returns_rows) throw cannot_be_run(session, *from);
     if (!from->rows) {  // the client has them all
-        from->rows = std::make_shared<portal_rows>(from->columns);
+        from->rows = std::make_shared<portal_rows>(from->columns, session.facts.spill);
         from->rows->forward(1, nullptr);
     }
     portal_rows& rows = *from->rows;

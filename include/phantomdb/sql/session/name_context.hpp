@@ -34,6 +34,7 @@ public:
     schema::object_id session_role = 0, login_role = 0;  ///< of SET SESSION AUTHORIZATION, and before that
     std::string start_role = "none";                     ///< what RESET ROLE goes back to
     bool acts_as_definer = false;  ///< A SECURITY DEFINER routine, or code that acts like one, has set `role`.
+    std::shared_ptr<storage::spill_account> spill;  ///< It is null for a database in memory.
     exec::session_facts facts;
     std::pair<std::uint64_t, std::uint64_t> schema_seen{};  ///< catalog and settings that `facts.schema` was found with
     catalog_names objects;                                  ///< It prints and reads regclass and related types.

@@ -3,6 +3,7 @@
 
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/cursor_origin.hpp>
+#include <phantomdb/sql/session/kept_rows.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
 
 #include <cstdint>
@@ -29,8 +30,8 @@ public:
         kept,
     };
 
-    explicit portal_rows(column_list columns) : columns_(std::move(columns)) {}
-    portal_rows(column_list columns, std::unique_ptr<lazy_query> query, way_back way);
+    portal_rows(column_list columns, storage::spill_account* account) : columns_(std::move(columns)), kept_(account) {}
+    portal_rows(column_list columns, storage::spill_account* account, std::unique_ptr<lazy_query> query, way_back way);
 
     column_list const& columns() const { return columns_; }
 
@@ -78,7 +79,7 @@ private:
     void fail();
 
     column_list columns_;
-    kept_rows kept_{columns_->size()};
+    kept_rows kept_;
     std::size_t shown_columns_ = columns_->size();
     std::int64_t dropped_ = 0, position_ = 0;
     std::optional<error> failure_;

@@ -17,8 +17,9 @@ struct kept_block_sink final : result_sink {
 
 }  // namespace
 
-portal_rows::portal_rows(column_list columns, std::unique_ptr<lazy_query> query, way_back way)
-    : columns_(std::move(columns)), way_(way), is_complete_(false), query_(std::move(query)) {
+portal_rows::portal_rows(column_list columns, storage::spill_account* account, std::unique_ptr<lazy_query> query,
+                         way_back way)
+    : columns_(std::move(columns)), kept_(account), way_(way), is_complete_(false), query_(std::move(query)) {
     if (way_ == way_back::recomputed && !query_->is_repeatable()) way_ = way_back::kept;
 }
 
@@ -112,7 +113,7 @@ void portal_rows::compute(std::int64_t wanted) {
     auto take = [&](row_block const& block) {
         // Rows are freed here, on the thread that allocated them, because memory is counted by thread.
         if (!keeps && position_ == computed()) {
-            kept_ = kept_rows(columns_->size());
+            kept_.clear();
             dropped_ = position_;
         }
         append(block);
@@ -139,7 +140,7 @@ void portal_rows::compute(std::int64_t wanted) {
 /// Runs the query again up to the position, and keeps all rows from now on.
 void portal_rows::recompute() {
     PHANTOMDB_ASSERT(way_ == way_back::recomputed);
-    kept_ = kept_rows(columns_->size());
+    kept_.clear();
     query_->rewind();
     way_ = way_back::kept;
     dropped_ = 0;
@@ -157,7 +158,7 @@ void portal_rows::raise_failure() {
 void portal_rows::fail() {
     has_failed_ = true;
     query_.reset();
-    kept_ = kept_rows(0);
+    kept_.clear();
 }
 
 }  // namespace phantomdb::sql

@@ -18,13 +18,14 @@ void each_work(system_rows& rows, std::initializer_list<maintenance_work::kind> 
 /// A move to another storage engine rewrites the table, so it is reported like CLUSTER in PostgreSQL.
 inline void fill_progress_cluster(system_rows& rows) {
     using kind = maintenance_work::kind;
-    each_work(rows, {kind::move, kind::vacuum_full},
+    each_work(rows, {kind::move, kind::vacuum_full, kind::rewrite},
               [&](std::int32_t number, auto database, maintenance_work const& one) {
                   bool const moves = one.what == kind::move, index = one.index != 0;
                   rows.add(number, database, one.database, one.table,
-                           !moves  ? "VACUUM FULL"
-                           : index ? "ALTER INDEX SET ACCESS METHOD"
-                                   : "ALTER TABLE SET ACCESS METHOD",
+                           one.what == kind::rewrite ? "ALTER TABLE"
+                           : !moves                  ? "VACUUM FULL"
+                           : index                   ? "ALTER INDEX SET ACCESS METHOD"
+                                                     : "ALTER TABLE SET ACCESS METHOD",
                            index ? "rebuilding index" : "writing new heap", one.index, one.done, one.done, one.total,
                            one.done, one.indexes_done);
               });
@@ -39,11 +40,23 @@ inline void fill_progress_vacuum(system_rows& rows) {
         });
 }
 
+inline void fill_progress_copy(system_rows& rows) {
+    using kind = maintenance_work::kind;
+    each_work(
+        rows, {kind::copy_from, kind::copy_to}, [&](std::int32_t number, auto database, maintenance_work const& one) {
+            rows.add(number, database, one.database, one.table, one.what == kind::copy_from ? "COPY FROM" : "COPY TO",
+                     "PIPE", one.bytes, 0, one.done, one.total - one.done);
+        });
+}
+
 inline void fill_progress_create_index(system_rows& rows) {
-    each_work(rows, {maintenance_work::kind::create_index},
+    each_work(rows, {maintenance_work::kind::create_index, maintenance_work::kind::create_index_concurrently},
               [&](std::int32_t number, auto database, maintenance_work const& one) {
-                  rows.add(number, database, one.database, one.table, one.index, "CREATE INDEX", "building index", 0, 0,
-                           0, 0, 0, one.total, one.done, 0, 0);
+                  rows.add(
+                      number, database, one.database, one.table, one.index,
+                      one.what == maintenance_work::kind::create_index ? "CREATE INDEX" : "CREATE INDEX CONCURRENTLY",
+                      one.is_loading ? "building index: loading tuples in tree" : "building index", 0, 0, 0, 0, 0,
+                      one.total, one.done, 0, 0);
               });
 }
 

@@ -113,8 +113,8 @@ void fill_stat_database(system_rows& rows) {
         }
         rows.add(id, one->name, connected, counted.commits, counted.rollbacks, counted.reads, counted.hits,
                  counted.rows_read + counted.rows_fetched, counted.rows_fetched, counted.inserted, counted.updated,
-                 counted.deleted, 0, 0, 0, deadlocks[id], nullptr, nullptr, 0.0, 0.0, 0.0, 0.0, 0.0, counted.sessions,
-                 0, 0, 0, moment(counted.reset_at));
+                 counted.deleted, 0, counted.temp_files, counted.temp_bytes, deadlocks[id], nullptr, nullptr, 0.0, 0.0,
+                 0.0, 0.0, 0.0, counted.sessions, 0, 0, 0, moment(counted.reset_at));
     }
 }
 

@@ -167,6 +167,15 @@ public:
         if (cache_ == nullptr) return reinterpret_cast<value_buffer*>(at.place)->value();
         return values_->get(at, keeps);
     }
+    /// A long scan calls it for each leaf. Only a leaf that is not in memory starts to read the following ones.
+    void read_ahead(tree_node const& parent, unsigned index) const {
+        constexpr unsigned window = 16;
+        if (index % window != 1 || cache_ == nullptr || cache_->table().find(page_of(parent.child(index))) != nullptr)
+            return;
+        cache_->read_ahead(parent, index == 1 ? index : index + window,
+                           std::min<unsigned>(index + 2 * window, parent.count));
+    }
+
     /// Asks for the node, where it is in memory.
     void prefetch(std::uint64_t word) const {
         if (cache_ == nullptr) return reinterpret_cast<tree_node const*>(word)->prefetch();

@@ -87,6 +87,17 @@ public:
         return fresh;
     }
 
+    /// Has the system read the children [first, end) of `parent` that are not in memory.
+    [[gnu::noinline]] void read_ahead(tree_node const& parent, unsigned first, unsigned end) {
+        while (first < end) {
+            std::uint32_t const page = page_of(parent.child(first++));
+            if (table_.find(page) != nullptr) continue;
+            std::uint64_t count = 1;
+            for (; first < end && page_of(parent.child(first)) == page + count; ++first) ++count;
+            file_.read_ahead(std::uint64_t{page} * PageBytes, count * PageBytes);
+        }
+    }
+
     /// Pins a page that is there; nullptr where it is not.
     frame* pin(std::uint32_t page) {
         auto& slot = reader_epochs::mine();

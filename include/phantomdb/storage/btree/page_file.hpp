@@ -61,6 +61,8 @@ public:
         require_unpoisoned();
         do_truncate(size);
     }
+    /// Advises the system that a range will be read soon.
+    virtual void read_ahead(std::uint64_t, std::uint64_t) {}
     virtual std::uint64_t size() = 0;
     virtual std::chrono::steady_clock::time_point now() = 0;
 
@@ -137,12 +139,18 @@ public:
           file_(environment.open(path, env::open_mode::write)),
           sync_(sync) {}
 
+    void read_ahead([[maybe_unused]] std::uint64_t offset, [[maybe_unused]] std::uint64_t bytes) override {
+        if constexpr (requires { file_.read_ahead(offset, bytes); }) file_.read_ahead(offset, bytes);
+    }
     std::uint64_t size() override { return file_.size(); }
     std::chrono::steady_clock::time_point now() override { return environment_.steady_now(); }
 
 private:
     std::size_t do_read(std::uint64_t offset, std::span<char> into) override { return file_.read_at(offset, into); }
-    void do_write(std::uint64_t offset, std::string_view bytes) override { file_.write_at(offset, bytes); }
+    void do_write(std::uint64_t offset, std::string_view bytes) override {
+        file_.write_at(offset, bytes);
+        if (sync_) env::pace_writeback(file_, written_bytes.load(std::memory_order_relaxed), bytes.size());
+    }
     void do_sync() override {
         if (sync_) file_.sync();
     }

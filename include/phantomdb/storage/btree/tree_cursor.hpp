@@ -229,6 +229,7 @@ private:
     }
 
     void descend(std::string_view key) {
+        leaves_passed_ = 0;
         depth_ = 0;
         is_path_known_ = true;
         if (root_ == 0) return;
@@ -295,6 +296,9 @@ private:
             parent.index += Forward ? 1u : ~0u;
             std::uint64_t const word = at->child(parent.index);
             if (at->level == 1) prefetch_sibling<Forward>(*at, parent.index);
+            if constexpr (Forward && requires { pages_->read_ahead(*at, 0U); }) {
+                if (at->level == 1 && ++leaves_passed_ > 4) pages_->read_ahead(*at, parent.index);
+            }
             return descend_edge<Forward>(visit, word, visit.go(word, at->level - 1u));
         }
         leaf_hold_ = {};
@@ -337,7 +341,8 @@ private:
     tree_node const* leaf_ = nullptr;
     unsigned index_ = 0;
     unsigned depth_ = 0;
-    bool is_path_known_ = true;  // false: only the last step of `path_` is
+    bool is_path_known_ = true;   // false: only the last step of `path_` is
+    unsigned leaves_passed_ = 0;  // It counts since the last seek.
     [[no_unique_address]] typename Pages::hold leaf_hold_;
     [[no_unique_address]] mutable typename Pages::holds lent_;  // of what was lent since the last call that moved
     std::array<step, max_tree_depth> path_;                     // only [0, depth_) is ever read

@@ -176,11 +176,12 @@ std::vector<std::pair<std::string, std::string>> table_writer::referring(schema:
         for (std::size_t e = 0; e < n; ++e) {
             std::string row_key(entries[e].key);
             std::string_view bytes = entries[e].value;
+            mvcc::found_value row;
             if (through_index) {
                 row_key.clear();
                 schema::append_id(row_key, child.table->id);
                 row_key += schema::row_key_in(*best, entries[e].value);
-                auto row = view.get(row_key);
+                row = view.get(row_key);
                 if (!row) continue;
                 bytes = *row;
             }

@@ -14,6 +14,10 @@ inline std::string unfinished_index_key(schema::object_id index) {
     return storage::object_prefix(schema::unfinished_indexes_id) + storage::object_prefix(index);
 }
 
+/// CREATE INDEX CONCURRENTLY holds this lock from its start. Other DDL shares it before it locks the table, and so waits
+/// without blocking writers or the end of the build.
+inline std::string concurrent_build_lock_key(schema::object_id table) { return unfinished_index_key(table) + 'c'; }
+
 /// Those that have one, as `view` sees it.
 template <class View>
 std::set<schema::object_id> unfinished_indexes(View const& view) {

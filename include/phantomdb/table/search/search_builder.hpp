@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/storage/spill/memory_budget.hpp>
 #include <phantomdb/table/postings/block_format.hpp>
 #include <phantomdb/table/search/search_index.hpp>
 
@@ -24,7 +25,7 @@ public:
             add_posting(term);
         }
         rows_.push_back(postings::row_id::of(row.key.substr(schema::id_bytes)).copied_to(memory_));
-        if (list_bytes_ + memory_.reserved() + (lists_.size() + rows_.size()) * bytes_per_item > max_bytes) flush(put);
+        if (list_bytes_ + memory_.reserved() + (lists_.size() + rows_.size()) * bytes_per_item > max_bytes_) flush(put);
     }
 
     void finish(entry_sink put) override {
@@ -33,7 +34,8 @@ public:
     }
 
 private:
-    static constexpr std::size_t max_bytes = std::size_t{64} << 20, bytes_per_item = 80;
+    static constexpr std::size_t bytes_per_item = 80;
+    std::size_t const max_bytes_ = std::min(std::uint64_t{64} << 20, storage::memory_budget::bytes() / 2);
 
     struct term_list {
         std::string bytes;  ///< Each posting is the gap between positions in `rows_`, and its payload.

@@ -12,7 +12,6 @@
 #include <phantomdb/table/writer.hpp>
 
 #include <optional>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -146,7 +145,7 @@ struct insert_rows {
         std::optional<chunk_builder> whole;
         std::size_t width = rules.types.size();
         row_copy& row = scratch;
-        std::unordered_set<std::string> touched;
+        storage::key_set touched;
         flow_signal signal = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             if (takes_locks_in_batches(writer.transaction())) rehearse(writer, unit);
@@ -170,7 +169,7 @@ struct insert_rows {
                     }
                 }
                 std::string_view key = writer.insert(*layout, row.reference());
-                if (conflict.action == query::conflict_action::update) touched.emplace(key);
+                if (conflict.action == query::conflict_action::update) touched.insert(key, context.spill());
                 rules.guards.require(context, guard_phase::written_row, *layout->table, row.reference());
                 if (marks_updates)
                     out.put(width,
@@ -208,7 +207,7 @@ private:
     /// Whether another INSERT or UPDATE of this statement has written the row under `key`.
     static bool is_written_by_other_part(statement_state const& statement, std::string_view key) {
         if (!statement.writer.surroundings().several_changes || !statement.transaction.has_written(key)) return false;
-        return statement.changed.contains(std::string(key)) ||
+        return statement.changed.contains(key) ||
                (!statement.writer.has_nested_statements() && !statement.view.get(key));
     }
     void finish_row(dynamic_context& context, chunk_builder& out) {
@@ -218,7 +217,7 @@ private:
 
     /// DO UPDATE on the row in the way. False where its WHERE says no.
     bool resolve(dynamic_context& context, table_writer::conflict const& rival, row_copy const& proposed,
-                 chunk_builder& out, std::unordered_set<std::string>& touched) {
+                 chunk_builder& out, storage::key_set& touched) {
         if (touched.contains(rival.row_key) || is_written_by_other_part(context.shared, rival.row_key)) {
             throw error(errc::cardinality_violation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
                 .with_hint(
@@ -276,17 +275,16 @@ private:
             throw changed_by_routine("updated");
         after.take(out, 0, width);
         if (partitions) partitions->refuse_move(rival.row_key, after.reference());
-        touched.emplace(writer.update(*layout, rival.row_key, before.reference(), after.reference()));
+        touched.insert(writer.update(*layout, rival.row_key, before.reference(), after.reference()), context.spill());
         rules.guards.require(context, guard_phase::written_row, *layout->table, after.reference());
-        if (writer.surroundings().several_changes) context.shared.changed.insert(rival.row_key);
+        if (writer.surroundings().several_changes) context.shared.changed.insert(rival.row_key, context.spill());
         return true;
     }
 };
 
 /// UPDATE and DELETE pass over a row that the statement has changed already; MERGE fails with 21000.
-template <class Keys>
-bool is_first_change(Keys& done, std::string_view key, bool merges) {
-    if (done.emplace(key).second) return true;
+inline bool is_first_change(dynamic_context& context, std::string_view key, bool merges) {
+    if (context.shared.changed.insert(key, context.spill())) return true;
     if (!merges) return false;
     throw error(errc::cardinality_violation, "MERGE command cannot affect row a second time")
         .with_hint("Ensure that not more than one source row matches any one target row.");
@@ -322,7 +320,7 @@ struct update_rows {
             chunk_builder& out = built.room_for(unit, types, whole);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 chunk_row const row{&unit, unit.row(i)};
-                if (!is_first_change(done, key_of(row), merges)) continue;
+                if (!is_first_change(context, key_of(row), merges)) continue;
                 stage(row, saved.empty() ? values.get(row.number) : std::span(saved).subspan(i * values.size()), out);
                 rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
                 bool is_checked = false;
@@ -330,7 +328,7 @@ struct update_rows {
                                : write_directly(context, claim, row, out, is_checked))) {
                     std::optional<chunk_row> const newest = claim.take(row);
                     if (!newest) {
-                        done.erase(std::string(key_of(row)));
+                        done.erase(key_of(row));
                         continue;
                     }
                     if (newest->rows != &unit) {
@@ -432,7 +430,7 @@ struct erase_rows {
         row_claim claim(context, recheck, "deleted");
         auto const erase = [&](chunk_row row) -> std::optional<chunk_row> {
             std::string_view const key = row.at(offset + width).value.t;
-            if (!is_first_change(done, key, merges)) return std::nullopt;
+            if (!is_first_change(context, key, merges)) return std::nullopt;
             if (!guards.empty()) {
                 before.take(*row.rows, row.number, offset, width);
                 guards.require(context, guard_phase::old_row, *layout->table, before.reference());
@@ -447,7 +445,7 @@ struct erase_rows {
             }
             std::optional<chunk_row> const newest = claim.take(row);
             if (!newest) {
-                done.erase(std::string(key));
+                done.erase(key);
                 return std::nullopt;
             }
             std::string_view const newest_key = newest->at(offset + width).value.t;

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <phantomdb/exec/vector/chunk_flow.hpp>
+#include <phantomdb/exec/vector/spill/row_buffer.hpp>
+#include <phantomdb/exec/vector/spill/row_set.hpp>
 
 #include <memory>
 #include <vector>
@@ -9,14 +11,12 @@
 namespace phantomdb::exec {
 
 /// Passes the kept rows of `rows` on.
-template <class Sink>
-flow_signal pass_rows(dynamic_context& context, tuple_store const& rows, std::vector<sql_type> const& types,
-                      Sink& sink) {
-    chunk_flow::emitter out(types);
-    for (std::size_t n = 0; n < rows.size(); ++n) {
-        if (out.put(context, kept_row{&rows, n}, sink) == flow_signal::stop) return flow_signal::stop;
-    }
-    return out.flush(sink);
+inline flow_signal pass_rows(dynamic_context& context, row_buffer& rows, std::vector<sql_type> const& types,
+                             chunk_sink sink) {
+    chunk_builder unit(types, std::min(rows.size() + 1, chunk_capacity));
+    chunk_output output(context, unit, sink);
+    output.put_all(rows);
+    return output.signal();
 }
 
 /// One use of a CTE. The first use in a statement computes it. What it changes is not counted: a statement reports the rows
@@ -30,7 +30,7 @@ struct common_rows {
     flow_signal run(dynamic_context& context, Sink&& sink) {
         auto& kept = context.shared.common[relation];
         if (!kept) {
-            auto made = std::make_shared<tuple_store>(types);
+            auto made = std::make_shared<row_buffer>(types, context.spill());
             arena scratch;
             dynamic_context inner = context.with_memory(scratch);
             std::uint64_t const changed_rows = context.shared.changed_rows;
@@ -41,7 +41,7 @@ struct common_rows {
             context.shared.changed_rows = changed_rows;
             kept = made;
         }
-        auto rows = kept;
+        auto const rows = std::static_pointer_cast<row_buffer>(kept);
         return pass_rows(context, *rows, types, sink);
     }
 };
@@ -67,14 +67,15 @@ struct recursive_union {
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        group_table<datum_keys> seen{datum_keys(types)};
+        row_set seen(types, context.spill());
         std::vector<nullable_datum> cells(types.size());
-        auto previous = std::make_unique<tuple_store>(types), next = std::make_unique<tuple_store>(types);
+        auto previous = std::make_unique<row_buffer>(types, context.spill()),
+             next = std::make_unique<row_buffer>(types, context.spill());
         arena scratch;
         auto const add = [&](chunk_row const& row) {
             if (!all) {
                 for (std::size_t i = 0; i < cells.size(); ++i) cells[i] = row.at(i);
-                if (!seen.insert(std::span<nullable_datum const>(cells)).second) return false;
+                if (!seen.insert(cells)) return false;
             }
             return next->push(row), true;
         };
@@ -86,7 +87,7 @@ struct recursive_union {
         };
         dynamic_context inner = context.with_memory(scratch);
         if (left.run(inner, collect) == flow_signal::stop) return flow_signal::stop;
-        tuple_store* outside = context.shared.working[number];
+        row_buffer* outside = context.shared.working[number];
         while (next->size() != 0) {
             context.call.check_cancelled();
             std::swap(previous, next);
@@ -108,7 +109,7 @@ struct working_rows {
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        tuple_store* rows = context.shared.working[number];
+        row_buffer* rows = context.shared.working[number];
         return rows == nullptr ? flow_signal::more : pass_rows(context, *rows, types, sink);
     }
 };

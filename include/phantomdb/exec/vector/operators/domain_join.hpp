@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/operators/common.hpp>
+#include <phantomdb/exec/vector/spill/row_buffer.hpp>
 
 #include <set>
 #include <string>
@@ -19,7 +20,7 @@ struct domain_join {
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
-        tuple_store rows(row_types), domain(domain_types);
+        row_buffer rows(row_types, context.spill()), domain(domain_types, context.spill());
         // Values count as the same by their bytes: a subquery can tell 1.0 from 1.00, and json has no equality.
         std::vector<sql_type> raw_types;
         for (std::size_t i = 0; i + 1 < domain_types.size(); ++i) raw_types.push_back({raw_type(domain_types[i].id)});

@@ -171,7 +171,7 @@ struct produced_rows {
         bool const is_kept = id == schema::pg_class_id || id == schema::pg_type_id || id == pg_attribute_id;
         auto const key = -static_cast<query::node>(id);  // the keys of CTEs are not negative
         if (auto const known = context.shared.common.find(key); known != context.shared.common.end())
-            return known->second;
+            return std::static_pointer_cast<tuple_store>(known->second);
         auto rows = std::make_shared<tuple_store>(all_types);
         table->produce(*rows, nullptr);
         if (is_kept) context.shared.common[key] = rows;

@@ -21,13 +21,13 @@ public:
     static keyed_system_rows& of(statement_state& statement, table_binding const& table, std::size_t column) {
         // The keys of CTEs are not negative, and whole system tables take those down to -first_user_id.
         auto const slot = -static_cast<query::node>((column + 1) * schema::first_user_id + table.layout->table->id);
-        std::shared_ptr<tuple_store>& kept = statement.common[slot];
+        std::shared_ptr<void>& kept = statement.common[slot];
         if (!kept) {
             std::vector<sql_type> all;
             for (auto const& each : table.layout->table->columns) all.push_back(each.type);
             kept = std::make_shared<keyed_system_rows>(std::move(all));
         }
-        return static_cast<keyed_system_rows&>(*kept);
+        return *static_cast<keyed_system_rows*>(kept.get());
     }
 
     /// The result is valid until the statement ends.

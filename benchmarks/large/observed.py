@@ -1,0 +1,61 @@
+"""Runs statements on a server with a memory limit, while a second session measures how long it has to wait."""
+
+from __future__ import annotations
+
+import concurrent.futures
+import contextlib
+import dataclasses
+import pathlib
+import threading
+import time
+from collections.abc import Iterator, Sequence
+
+import psycopg
+from analytics.servers import Server
+
+LIMIT_MB = 256
+LIMITED = ("--set", f"phantomdb.query_memory={LIMIT_MB}")
+HEADER = "| Step | Seconds | Processor seconds | Peak resident MB | Longest wait, s |\n|---|--:|--:|--:|--:|"
+
+
+def peak_mb(pid: int) -> int:
+    lines = pathlib.Path(f"/proc/{pid}/status").read_text().splitlines()
+    return next(int(line.split()[1]) for line in lines if line.startswith("VmHWM")) // 1024
+
+
+def longest_wait_s(address: str, done: threading.Event) -> float:
+    longest = 0.0
+    with psycopg.connect(address, autocommit=True) as connection:
+        while not done.wait(0.02):
+            for statement in ("update bystander set n = n + 1", "select n from bystander"):
+                start = time.monotonic()
+                connection.execute(statement)
+                longest = max(longest, time.monotonic() - start)
+    return longest
+
+
+@dataclasses.dataclass
+class Observer:
+    """`pids` are the processes whose memory counts."""
+
+    server: Server
+    pids: Sequence[int]
+
+    def __post_init__(self) -> None:
+        self.server.ask("create table if not exists bystander as select 0 as n")
+
+    @contextlib.contextmanager
+    def step(self, name: str) -> Iterator[None]:
+        """Prints a row of the table that HEADER begins."""
+        for pid in self.pids:
+            pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # This resets the peak.
+        done = threading.Event()
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            waits = pool.submit(longest_wait_s, self.server.connection.info.dsn, done)
+            start, processor_start = time.monotonic(), self.server.processor_s()
+            try:
+                yield
+            finally:
+                done.set()
+        times = f"{time.monotonic() - start:.1f} | {self.server.processor_s() - processor_start:.1f}"
+        print(f"| {name} | {times} | {max(map(peak_mb, self.pids))} | {waits.result():.2f} |", flush=True)

@@ -1,0 +1,127 @@
+/// @file Defines `concurrent_build`, by which CREATE INDEX CONCURRENTLY lets writers continue. Private to the library.
+///
+/// 1. The index is built from one snapshot, while a `key_watch` notes the rows that other transactions change.
+/// 2. Each round of catching up takes a newer snapshot, and replaces the entries of those rows.
+/// 3. When few rows are left, the build locks the table for the last round and the commit.
+///
+/// The index always matches one snapshot, so a duplicate is a real one. Writers never see an unfinished index, and a
+/// failed build leaves no invalid index behind.
+#pragma once
+
+#include <phantomdb/mvcc/key_watch.hpp>
+#include <phantomdb/sql/define/index_build.hpp>
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
+namespace phantomdb::sql::ddl {
+
+/// The session's thread uses it, under READ COMMITTED and with the table's `concurrent_build_lock_key`.
+class concurrent_build {
+public:
+    /// Refreshes the transaction's snapshot, from which the caller then builds the index.
+    concurrent_build(session_context& session, schema::table_layout const& layout, std::size_t index)
+        : session_(session),
+          layout_(layout),
+          index_(index),
+          from_(storage::object_prefix(layout.table->id)),
+          to_(storage::object_end(layout.table->id)),
+          watch_(from_, to_) {
+        auto const paused = session.shared.shard->pause_applying();
+        session.transaction()->refresh_snapshot();
+        indexed_ = session.transaction()->view();
+        session.shared.shard->key_watches().push_back(&watch_);
+    }
+    concurrent_build(concurrent_build const&) = delete;
+    concurrent_build& operator=(concurrent_build const&) = delete;
+    ~concurrent_build() {
+        auto const paused = session_.shared.shard->pause_applying();
+        std::erase(session_.shared.shard->key_watches(), &watch_);
+    }
+
+    /// Returns with the table locked and the index complete.
+    void finish(index_build& build) {
+        constexpr std::size_t most_rounds = 16, few_rows = 200;
+        for (auto const start = clock::now();;) {
+            for (std::size_t round = 0; catch_up(build) > few_rows && round < most_rounds; ++round) {
+            }
+            if (try_lock(std::chrono::duration_cast<milliseconds>(clock::now() - start))) break;
+        }
+        session_.lock_for_definition(layout_.table->id);
+        catch_up(build);
+    }
+
+private:
+    using clock = std::chrono::steady_clock;
+    using milliseconds = std::chrono::milliseconds;
+
+    /// New writers queue behind the request, so it waits only briefly for open transactions, and then lets them pass.
+    bool try_lock(milliseconds elapsed) {
+        milliseconds const limit(session_.settings.active().lock_timeout_ms),
+            patience = milliseconds(100) + elapsed / 100;
+        exec::sql_transaction& transaction = *session_.transaction();
+        transaction.set_lock_timeout(patience);
+        try {
+            transaction.lock(exec::table_lock_key(layout_.table->id));
+            transaction.set_lock_timeout(limit);
+            return true;
+        } catch (error const& failure) {
+            transaction.set_lock_timeout(limit);
+            waited_ += 5 * patience;
+            if (failure.code != errc::lock_not_available || (limit.count() > 0 && waited_ > limit)) throw;
+        }
+        for (auto const end = clock::now() + 4 * patience; clock::now() < end; session_.cancel.check())
+            std::this_thread::sleep_for(milliseconds(10));
+        return false;
+    }
+
+    /// Returns the number of rows that it has compared.
+    std::size_t catch_up(index_build& build) {
+        auto paused = session_.shared.shard->pause_applying();
+        exec::sql_view const newest = session_.transaction()->latest_view();
+        auto keys = watch_.take();
+        paused.unlock();
+        if (keys) {
+            std::ranges::sort(*keys);
+            keys->erase(std::unique(keys->begin(), keys->end()), keys->end());
+        }
+        std::size_t compared = 0, replaced = 0;
+        // All old entries go first, because rows may have exchanged their unique keys.
+        for (bool const adds : {false, true}) {
+            exec::sql_view const &source = adds ? newest : indexed_, &other = adds ? indexed_ : newest;
+            auto const visit = [&](storage::slice row) {
+                session_.cancel.check();
+                ++compared;
+                if (other.get(row.key) == row.value) return;
+                layout_.decode(row.value, values_, nulls_);
+                if (adds) build.add(layout_, index_, row.key, {values_.data(), nulls_.data()});
+                else build.remove(layout_, index_, {row.key, {values_.data(), nulls_.data()}});
+                if (++replaced % 2000 == 0) build.flush();
+            };
+            if (keys) {
+                for (std::string const& key : *keys) {
+                    if (auto const row = source.get(key)) visit({key, *row});
+                }
+            } else {
+                auto scan = source.scan(from_, to_);
+                for (storage::slice row; scan.next(row);) visit(row);
+            }
+        }
+        indexed_ = newest;
+        build.flush();
+        return compared;
+    }
+
+    session_context& session_;
+    schema::table_layout const& layout_;
+    std::size_t index_;
+    std::string const from_, to_;
+    mvcc::key_watch watch_;
+    exec::sql_view indexed_;
+    milliseconds waited_{0};
+    std::vector<datum> values_;
+    std::vector<std::uint8_t> nulls_;
+};
+
+}  // namespace phantomdb::sql::ddl

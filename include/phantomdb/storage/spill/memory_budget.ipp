@@ -1,0 +1,50 @@
+#pragma once
+
+#include <phantomdb/env/machine_memory.hpp>
+#include <phantomdb/storage/spill/memory_budget.hpp>
+
+namespace phantomdb::storage {
+
+namespace {
+
+constinit std::atomic<std::uint64_t> budget_total{0}, budget_granted{0};
+
+}  // namespace
+
+std::uint64_t memory_budget::bytes() {
+    if (std::uint64_t unset = 0; budget_total == unset)
+        budget_total.compare_exchange_strong(unset, static_cast<std::uint64_t>(env::machine_memory()) / 4);
+    return budget_total;
+}
+
+void memory_budget::set_bytes(std::uint64_t total) { budget_total = total; }
+
+std::uint64_t memory_budget::granted_bytes() { return budget_granted; }
+
+bool memory_grant::grow(std::uint64_t bytes) {
+    constexpr std::uint64_t uncounted_bytes = std::uint64_t{256} << 10;  // Short statements share no counter.
+    std::uint64_t const most = account_ != nullptr ? account_->most_memory_bytes.load() : spill_account::unlimited;
+    if (bytes > most) return false;
+    if (account_ == nullptr || bytes <= uncounted_bytes) {
+        allowed_ = account_ == nullptr ? most : std::min(most, uncounted_bytes);
+        return true;
+    }
+    std::uint64_t const total = memory_budget::bytes();
+    std::uint64_t const least = std::min(account_->least_memory_bytes.load(), total / 8);
+    for (std::uint64_t granted = budget_granted;;) {
+        std::uint64_t const others = granted - counted_;
+        std::uint64_t const share = std::max(least, (total - std::min(total, others)) / 2);
+        if (bytes > share) return false;
+        std::uint64_t const next = std::min({bytes + bytes / 8, share, most});
+        if (!budget_granted.compare_exchange_weak(granted, others + next)) continue;
+        allowed_ = counted_ = next;
+        return true;
+    }
+}
+
+void memory_grant::give_back() noexcept {
+    budget_granted -= std::exchange(counted_, 0);
+    allowed_ = 0;
+}
+
+}  // namespace phantomdb::storage

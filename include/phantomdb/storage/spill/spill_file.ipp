@@ -1,0 +1,77 @@
+#pragma once
+
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/storage/spill/spill_file.hpp>
+
+namespace phantomdb::storage {
+
+namespace {
+
+std::uint64_t extent_capacity(std::uint64_t bytes) {
+    std::uint64_t const unit = bytes < 4096 ? 64 : 4096;
+    return (bytes + unit - 1) / unit * unit;
+}
+
+}  // namespace
+
+void throw_damaged_spill_file() { throw error(errc::io_error, "a temporary file is truncated or damaged"); }
+
+spill_extent::~spill_extent() {
+    if (file_ != nullptr) file_->deallocate(offset_, extent_capacity(size_));
+}
+
+void spill_extent::read(std::size_t offset, std::size_t bytes, std::string& out) const {
+    if (offset > size_ || bytes > size_ - offset) throw_damaged_spill_file();
+    out.resize(bytes);
+    file_->account_->bytes_read += bytes;
+    if (file_->file_->read(offset_ + offset, out) != bytes) throw_damaged_spill_file();
+}
+
+spill_file::spill_file(spill_account& account) : account_(account.shared_from_this()), file_(account.space.create()) {
+    ++account.files_created;
+}
+
+spill_file::~spill_file() {
+    account_->file_bytes -= end_;
+    try {
+        if (account_->on_removal) account_->on_removal(file_->path(), end_);
+    } catch (std::exception const&) {
+        return;  // Only a statistic or a log line is lost.
+    }
+}
+
+spill_extent spill_file::write(std::string_view bytes) {
+    spill_extent extent(shared_from_this(), allocate(extent_capacity(bytes.size())), bytes.size());
+    file_->write(extent.offset_, bytes);
+    account_->bytes_written += bytes.size();
+    return extent;
+}
+
+std::uint64_t spill_file::allocate(std::uint64_t bytes) {
+    std::lock_guard const hold(mutex_);
+    if (auto const fit = free_offsets_.lower_bound(bytes); fit != free_offsets_.end()) {
+        auto rest = free_offsets_.extract(fit);
+        std::uint64_t const offset = rest.mapped();
+        rest.key() -= bytes;
+        rest.mapped() += bytes;
+        if (rest.key() != 0) free_offsets_.insert(std::move(rest));
+        return offset;
+    }
+    if (std::uint64_t const limit = account_->most_file_bytes; account_->file_bytes + bytes > limit) {
+        throw error(sqlstate{"53400"},
+                    "temporary file size exceeds temp_file_limit (" + std::to_string(limit >> 10) + "kB)");
+    }
+    account_->file_bytes += bytes;
+    return std::exchange(end_, end_ + bytes);
+}
+
+void spill_file::deallocate(std::uint64_t offset, std::uint64_t bytes) noexcept {
+    std::lock_guard const hold(mutex_);
+    try {
+        free_offsets_.emplace(bytes, offset);
+    } catch (std::bad_alloc const&) {
+        return;  // The space is freed with the file.
+    }
+}
+
+}  // namespace phantomdb::storage

@@ -1,0 +1,62 @@
+"""Sorted index builds, and CREATE INDEX CONCURRENTLY beside writers."""
+
+import stage
+
+BUILDING = "select command from pg_stat_progress_create_index where tuples_done > 0"
+
+
+class IndexBuilds(stage.Stage):
+    def load(self, rows):
+        self.server = self.start(f"server{rows}")
+        self.sql(self.server, "create table t (id int primary key, k int, tags int[])")
+        self.sql(self.server, f"insert into t select g, -g, array[g % 10, g % 7] from generate_series(1, {rows}) g")
+
+    def build_beside(self, index, changes):
+        """An open writer keeps the build from ending while `changes` commit. Returns the answer of the build."""
+        with stage.Client(self.server) as writer, stage.Client(self.server) as builder:
+            writer("begin; update t set k = k - 1000000, tags = tags || 99 where id = 1")
+            builder.send(index)
+            self.eventually(self.server, BUILDING, ["CREATE INDEX CONCURRENTLY"])
+            self.sql(self.server, changes)
+            writer("commit")
+            answer = builder.receive()
+        self.assertEqual(self.sql(self.server, "select * from phantomdb_check()"), [])
+        return answer
+
+    def test_writers_continue(self):
+        exchange = "update t set k = -21 - k where id in (10, 11)"
+        few = "delete from t where id = (select min(id) from t where id > 20); insert into t select max(id) + 1, max(k) + 1, '{42}' from t"
+        staged = "set phantomdb.operator_memory = 16; update t set k = k - 5000000, tags = tags || 5 where id between 100 and 2000"
+        for rows in (3000, 101_000):  # The larger index is committed ahead.
+            self.load(rows)
+            for index, changes in (
+                ("unique index concurrently i on t (k)", f"{exchange}; {few}"),
+                ("index concurrently i on t using gin (tags)", f"{few}; {staged}"),
+                ("index concurrently i on t (abs(k)) include (tags) where k % 2 = 0", f"{staged}; {exchange}"),
+            ):
+                with self.subTest(rows=rows, index=index):
+                    self.assertEqual(self.build_beside(f"create {index}", changes), [])
+                    self.sql(self.server, "drop index i")
+
+    def test_duplicates_fail_the_build(self):
+        self.load(3000)
+        self.assertEqual(self.build_beside("create unique index concurrently i on t (k)", "insert into t values (0, -500)"), ["23505"])
+        self.assertIn("Key (k)=(-500) is duplicated.", stage.psql(self.server, "create unique index i on t (k)").stderr)
+
+    def test_other_ddl_waits_without_blocking_writers(self):
+        self.load(3000)
+        with stage.Client(self.server) as writer, stage.Client(self.server) as builder, stage.Client(self.server) as other:
+            writer("begin; delete from t where id = 1")
+            self.assertEqual(builder("set lock_timeout = 50; create index concurrently on t (k); reset lock_timeout"), ["55P03"])
+            builder.send("create index concurrently on t (k)")
+            self.eventually(self.server, BUILDING, ["CREATE INDEX CONCURRENTLY"])
+            (pid,) = other("select pg_backend_pid()")
+            other.send("alter table t add c int")
+            self.eventually(self.server, f"select cardinality(pg_blocking_pids({pid}))", ["1"])
+            self.sql(self.server, "delete from t where id = 2")
+            writer("commit")
+            self.assertEqual(builder.receive() + other.receive(), [])
+
+
+if __name__ == "__main__":
+    stage.main()
