@@ -59,8 +59,7 @@ concept environment = requires(E& e, std::string const& path, open_mode mode, st
     e.fill_random(bytes);  // fit for keys and salts
 };
 
-/// Call it after each write to a large file that is synced later. Syncs of the WAL would otherwise queue behind all of
-/// that data at once.
+/// Call it after each write to a large file. Syncs of the WAL would otherwise queue behind all of that data at once.
 template <random_access_file File>
 void pace_writeback([[maybe_unused]] File& file, [[maybe_unused]] std::uint64_t earlier_bytes,
                     [[maybe_unused]] std::uint64_t bytes) {

@@ -81,8 +81,14 @@ public:
     void read_ahead(std::uint64_t offset, std::uint64_t bytes) const {
         ::posix_fadvise(descriptor_, static_cast<off_t>(offset), static_cast<off_t>(bytes), POSIX_FADV_WILLNEED);
     }
-    /// Starts to write the file's dirty pages, so that a later sync does not occupy the disk for long.
-    void start_writeback() { ::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE); }
+    /// Waits for the previous call's pages and starts to write the dirty ones, so that the disk's queue stays short.
+    void start_writeback() {
+        // Waiting consumes the write errors of a descriptor, and `sync` must still get those of its own.
+        int const other = ::open(path_.c_str(), O_RDONLY | O_CLOEXEC);
+        if (other < 0) return;
+        ::sync_file_range(other, 0, 0, SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE);
+        ::close(other);
+    }
 #endif
 
     void sync() {

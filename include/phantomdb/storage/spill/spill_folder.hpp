@@ -28,14 +28,32 @@ public:
 
 private:
     static constexpr std::string_view prefix = "spill-";
+    static constexpr std::uint64_t small_file_bytes = std::uint64_t{12} << 20;  // It may never reach the disk.
 
     class open_file final : public file {
     public:
         open_file(Environment& environment, std::string path)
             : name_{environment, std::move(path)}, file_(environment.open(name_.path, env::open_mode::create)) {}
 
+        open_file(open_file const&) = delete;
+        open_file& operator=(open_file const&) = delete;
+        /// The file shrinks in steps, because syncs of the WAL wait while the file system discards blocks.
+        ~open_file() override {
+            try {
+                if (written_bytes_ <= small_file_bytes) return;
+                for (std::uint64_t size = file_.size(); size > small_file_bytes;)
+                    file_.truncate(size -= small_file_bytes);
+            } catch (std::exception const&) {
+                return;  // The file is removed all the same.
+            }
+        }
+
         std::string const& path() const override { return name_.path; }
-        void write(std::uint64_t offset, std::string_view bytes) override { file_.write_at(offset, bytes); }
+        void write(std::uint64_t offset, std::string_view bytes) override {
+            file_.write_at(offset, bytes);
+            std::uint64_t const earlier = written_bytes_.fetch_add(bytes.size());
+            if (earlier >= small_file_bytes) env::pace_writeback(file_, earlier, bytes.size());
+        }
         std::size_t read(std::uint64_t offset, std::span<char> into) const override {
             return file_.read_at(offset, into);
         }
@@ -56,6 +74,7 @@ private:
 
         owned_name name_;  // Windows removes only files that are closed, so this is destroyed last.
         typename Environment::file_type file_;
+        std::atomic<std::uint64_t> written_bytes_{0};
     };
 
     Environment& environment_;
