@@ -123,12 +123,15 @@ public:
                 ++i;
                 continue;
             }
-            auto& gone = versions_[i]->kept;
-            retired_.insert(retired_.end(), gone.begin(), gone.end());
-            gone.clear();
+            if (auto& gone = versions_[i]->kept; !gone.empty()) {
+                retired_.insert(retired_.end(), gone.begin(), gone.end());
+                gone.clear();
+                free_if_large(gone);
+            }
             spare_.push_back(std::move(versions_[i]));
             versions_.erase(versions_.begin() + static_cast<std::ptrdiff_t>(i));
         }
+        if (retired_.empty()) return;
         std::erase_if(retired_, [&](auto const& piece) {
             version_type* const seen_by = newest_in(piece.birth, piece.until);
             if (seen_by == nullptr) {
@@ -140,6 +143,7 @@ public:
             }
             return true;
         });
+        free_if_large(retired_);
     }
 
     /// Frees all that was replaced. The last that is done with it.
@@ -164,6 +168,13 @@ private:
         } catch (std::bad_alloc const&) {
             return false;
         }
+    }
+
+    /// An empty list would otherwise keep the memory that it needed for the pages of a dropped table.
+    template <class T>
+    static void free_if_large(std::vector<T>& list) noexcept {
+        if (list.capacity() > 4096 && list.empty()) [[unlikely]]
+            list = std::vector<T>();
     }
 
     std::unique_ptr<version_type> take_version() {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/env/machine_memory.hpp>
+#include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/storage/spill/memory_budget.hpp>
 
 namespace phantomdb::storage {
@@ -8,6 +9,13 @@ namespace phantomdb::storage {
 namespace {
 
 constinit std::atomic<std::uint64_t> budget_total{0}, budget_granted{0};
+
+/// Returns how much the process can grow before the gauge is close to refusing allocations.
+std::uint64_t process_headroom() {
+    std::int64_t const limit = env::memory_gauge::limit();
+    if (limit == 0) return spill_account::unlimited;
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(0, limit - limit / 16 - env::memory_gauge::total()));
+}
 
 }  // namespace
 
@@ -29,11 +37,12 @@ bool memory_grant::grow(std::uint64_t bytes) {
         allowed_ = account_ == nullptr ? most : std::min(most, uncounted_bytes);
         return true;
     }
-    std::uint64_t const total = memory_budget::bytes();
+    std::uint64_t const total = memory_budget::bytes(), headroom = std::min(total, process_headroom());
     std::uint64_t const least = std::min(account_->least_memory_bytes.load(), total / 8);
     for (std::uint64_t granted = budget_granted;;) {
         std::uint64_t const others = granted - counted_;
-        std::uint64_t const share = std::max(least, (total - std::min(total, others)) / 2);
+        std::uint64_t const room = std::min(total - std::min(total, others), counted_ + headroom);
+        std::uint64_t const share = std::max(least, room / 2);
         if (bytes > share) return false;
         std::uint64_t const next = std::min({bytes + bytes / 8, share, most});
         if (!budget_granted.compare_exchange_weak(granted, others + next)) continue;
