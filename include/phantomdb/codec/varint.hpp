@@ -59,6 +59,7 @@ inline constexpr std::size_t max_varint_bytes = 10;
 
 /// Appends `value` in 7-bit groups, least significant first; 1 byte below 128, 10 at most.
 inline void append_varint(std::string& out, std::uint64_t value) {
+    if (value < 0x80) return out.push_back(static_cast<char>(value));
     char bytes[max_varint_bytes];
     std::size_t n = 0;
     for (; value >= 0x80; value >>= 7) bytes[n++] = static_cast<char>(value | 0x80);
@@ -115,8 +116,8 @@ inline void append_bytes(std::string& out, std::string_view bytes) {
     std::string_view rest = in;
     std::uint64_t size = 0;
     if (!take_varint(rest, size) || size > rest.size()) return false;
-    bytes = rest.substr(0, size);
-    in = rest.substr(size);
+    bytes = {rest.data(), size};
+    in = {rest.data() + size, rest.size() - size};
     return true;
 }
 

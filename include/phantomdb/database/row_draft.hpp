@@ -31,7 +31,7 @@ public:
         nulls_.assign(nulls_.size(), 1);
     }
     /// Gives a member of the struct a value, as `fill` does.
-    void put(bound_table const& table, std::size_t member, nullable_datum cell) {
+    [[gnu::always_inline]] void put(bound_table const& table, std::size_t member, nullable_datum cell) {
         auto column = static_cast<std::size_t>(table.columns[member]);
         sql_type type = table.stored->table->columns[column].type;
         if (type.id == type_id::enumeration) {

@@ -15,7 +15,7 @@
 namespace phantomdb::detail {
 
 /// The key of the stored row whose primary key has these values.
-inline std::string make_row_key(bound_table const& table, array_view<nullable_datum> values) {
+[[gnu::always_inline]] inline std::string make_row_key(bound_table const& table, array_view<nullable_datum> values) {
     std::string key = storage::object_prefix(table.stored->table->id);
     for (std::size_t i = 0; i < values.size(); ++i) {
         auto const& part = table.stored->row_key[i];

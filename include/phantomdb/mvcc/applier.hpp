@@ -59,8 +59,10 @@ public:
     void apply_up_to(storage::lsn_type lsn, Log const& log) {
         std::lock_guard const one(mutex_);
         try {
-            std::vector<queued_commit> const group = queue_.due(lsn, log);
+            std::vector<queued_commit> group = queue_.due(lsn, log, std::move(spare_group_));
             if (!group.empty()) apply(group);
+            group.clear();
+            spare_group_ = std::move(group);
         } catch (...) {
             queue_.store_failed();
         }
@@ -201,6 +203,7 @@ private:
     change_counts& changes_;
     foreign_listener const around_foreign_;
     std::mutex mutex_;
+    std::vector<queued_commit> spare_group_;
     row_history history_;
     std::vector<key_watch*> watches_;
     std::atomic<storage::lsn_type> staged_until_{0};

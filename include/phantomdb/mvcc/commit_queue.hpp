@@ -122,12 +122,11 @@ public:
     // ---- applying: by one thread at a time ----
 
     /// What is to be applied for `lsn`, which the log holds, to be visible, and what is durable behind it; moves `lsn` there. Empty
-    /// where the store has it. Throws after `store_failed`.
+    /// where the store has it. Throws after `store_failed`. The result reuses the memory of `group`, which is empty.
     template <class Log>
-    std::vector<queued_commit> due(storage::lsn_type& lsn, Log const& log) {
+    std::vector<queued_commit> due(storage::lsn_type& lsn, Log const& log, std::vector<queued_commit> group = {}) {
         std::lock_guard const hold(mutex_);
         if (broken_ != nullptr) throw_broken();
-        std::vector<queued_commit> group;
         if (applied_ >= lsn) return group;
         lsn = std::max(lsn, log.durable());  // the others of this group find theirs done
         auto const first = std::upper_bound(commits_.begin(), commits_.end(), applied_,

@@ -44,7 +44,7 @@ inline std::size_t common_prefix(std::string_view a, std::string_view b) {
 }
 
 /// The order of the first `n` bytes, as memcmp gives it; inline, since keys are short.
-inline int compare_bytes(char const* a, char const* b, std::size_t n) {
+[[gnu::always_inline]] inline int compare_bytes(char const* a, char const* b, std::size_t n) {
     auto const differ = [&]<class Word>(Word) {
         Word x, y;
         std::memcpy(&x, a, sizeof x);
@@ -128,7 +128,7 @@ public:
     std::string_view payload(slot const& at) const {
         return {record(at) + record_overhead + at.key_length, load<std::uint32_t>(record(at) + 8) & ~outside_flag};
     }
-    std::string_view payload(unsigned i) const {
+    [[gnu::always_inline]] std::string_view payload(unsigned i) const {
         return {record(i) + record_overhead + slots()[i].key_length, payload_size(i)};
     }
     /// Inner: child i; the keys below it; whether one of them may have its value outside.
@@ -180,7 +180,7 @@ public:
     }
 
     /// What a slot with this key has as its head.
-    std::uint32_t head_of(std::string_view key) const {
+    [[gnu::always_inline]] std::uint32_t head_of(std::string_view key) const {
         std::uint32_t head = 0;
         if (key.size() >= prefix + sizeof head) {
             std::memcpy(&head, key.data() + prefix, sizeof head);

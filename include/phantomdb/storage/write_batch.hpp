@@ -54,7 +54,8 @@ public:
     std::string const& bytes() const { return bytes_; }
     /// Returns the key of the first change, or nothing if there is none.
     std::string_view first_key() const {
-        std::string_view rest = std::string_view(bytes_).substr(bytes_.empty() ? 0 : 1), key;
+        if (bytes_.empty()) return {};
+        std::string_view rest(bytes_.data() + 1, bytes_.size() - 1), key;
         codec::take_bytes(rest, key);
         return key;
     }
@@ -102,7 +103,7 @@ private:
         rest.remove_prefix(1);
         bool sound = c.kind >= put_kind && c.kind <= erase_span_kind && codec::take_bytes(rest, c.key);
         if (sound && c.kind != erase_kind) sound = codec::take_bytes(rest, c.value);
-        if (!sound) throw error(errc::data_corrupted, "a write batch in the commit log is damaged");
+        if (!sound) raise(errc::data_corrupted, "a write batch in the commit log is damaged");
         return c;
     }
 

@@ -46,10 +46,11 @@ enum class batch_role : std::uint8_t {
 
 inline batch_role role_of(storage::write_batch const& batch) {
     std::string_view const key = batch.first_key();
-    if (key.size() < prefix_bytes || key[3] != staged_commits_id) [[likely]]
+    if (key.size() < prefix_bytes || key[3] != staged_commits_id || (key[0] | key[1] | key[2]) != 0) [[likely]]
         return batch_role::ordinary;
-    if (key.starts_with(key_of(key_kind::record))) return batch_role::commit_record;
-    return key.starts_with(key_of(key_kind::block)) ? batch_role::invisible : batch_role::ordinary;
+    auto const kind = static_cast<key_kind>(key[id_offset - 1]);
+    if (kind == key_kind::record) return batch_role::commit_record;
+    return kind == key_kind::block ? batch_role::invisible : batch_role::ordinary;
 }
 
 /// Calls `visit(from, to)` for each key range in the value of a commit record. Throws `data_corrupted`.

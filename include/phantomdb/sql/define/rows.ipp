@@ -56,6 +56,24 @@ void require_newest_rows(session_context& session, schema::object_id table) {
     }
 }
 
+/// Decodes only the columns that an index needs. The others keep their values.
+void decode_indexed(schema::table_layout const& layout, std::size_t number, std::string_view row,
+                    std::vector<datum>& values, std::vector<std::uint8_t>& nulls) {
+    schema::table_layout::index const& index = layout.indexes[number];
+    if (!index.is_plain() || index.has_method() || index.checked_apart ||
+        layout.table->indexes[number].stands_for_primary)
+        return layout.decode(row, values, nulls);
+    values.resize(layout.rows.size());
+    nulls.resize(layout.rows.size(), 1);
+    auto const decode = [&](std::size_t column) {
+        nullable_datum const cell = layout.read(row, column);
+        values[column] = cell.value;
+        nulls[column] = cell.null;
+    };
+    for (schema::key_part const& part : index.parts) decode(static_cast<std::size_t>(part.column));
+    for (std::int16_t const column : index.stored_columns) decode(static_cast<std::size_t>(column));
+}
+
 std::string written(schema::table_descriptor const& table) {
     return quote_name(table.schema_name) + "." + quote_name(table.name);
 }
@@ -86,7 +104,7 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
         for (storage::slice const& row : rows) {
             if (++done % 1024 == 0) report.at(done, total);
-            layout->decode(row.value, values, nulls);
+            decode_indexed(*layout, index, row.value, values, nulls);
             if (builder) builder->add({row.key, {values.data(), nulls.data()}}, put);
             else build.add(*layout, index, row.key, {values.data(), nulls.data()});
         }
