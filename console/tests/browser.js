@@ -181,6 +181,19 @@ step("step through a join, to a row, and look into another session", async () =>
   await sees(markup, ".grid");
 });
 
+step("see the progress of an index build", async () => {
+  const [writer, builder] = [await server.login("postgres", "secret"), await server.login("postgres", "secret")];
+  await writer.run("create table numbers as select generate_series(1, 3000) as n");
+  await writer.run("begin; delete from numbers where n = 1");
+  const building = builder.run("create index concurrently on numbers (n)");
+  await open("Sessions");
+  await sees("writing the index: 2,049 of 3,000 rows");
+  await inspect("progress");
+  await writer.run("commit");
+  await building;
+  await writer.run("drop table numbers");
+});
+
 step("find a blocker and end it", async () => {
   const [blocker, waiter] = [await server.login(markup, "x", markup), await server.login("postgres", "secret")];
   const pid = await blocker.run("select pg_backend_pid()");

@@ -1,5 +1,7 @@
 """Sorted index builds, and CREATE INDEX CONCURRENTLY beside writers."""
 
+import subprocess
+
 import stage
 
 BUILDING = "select command from pg_stat_progress_create_index where tuples_done > 0"
@@ -37,6 +39,17 @@ class IndexBuilds(stage.Stage):
                 with self.subTest(rows=rows, index=index):
                     self.assertEqual(self.build_beside(f"create {index}", changes), [])
                     self.sql(self.server, "drop index i")
+
+    def test_progress_is_shown_with_the_privilege(self):
+        self.load(3000)
+        self.sql(self.server, "create user guest")
+        with stage.Client(self.server) as writer, stage.Client(self.server) as builder, stage.Client(self.server, "guest") as guest:
+            writer("begin; delete from t where id = 1")
+            builder.send("create index concurrently on t (k)")
+            self.eventually(self.server, "select relid::regclass, activity, total from phantom.progress", ["t|writing the index|3000"])
+            shell = [stage.PHANTOMD.with_name("phantomsql"), f"postgresql://postgres@127.0.0.1:{self.server.port}/postgres"]
+            self.assertRegex(subprocess.check_output([*shell, "-c", "\\live"], text=True), r"writing the index .*\d \| create index")
+            self.assertEqual(guest("table phantom.progress; select datname, tuples_total from pg_stat_progress_create_index"), ["postgres|"])
 
     def test_duplicates_fail_the_build(self):
         self.load(3000)

@@ -29,6 +29,18 @@ whole_result ask(shell& sh, std::string const& text) {
     return std::move(static_cast<whole_result&>(result));
 }
 
+/// Returns whether there was any. Servers of earlier releases do not have the view.
+bool print_progress(shell& sh, std::string const& condition) {
+    if (!ask(sh, "SELECT pg_catalog.to_regclass('phantom.progress')").rows[0][0]) return false;
+    whole_result const work = ask(
+        sh,
+        "SELECT pid, activity, done AS rows, 100 * done / total AS percent, pg_catalog.left(query, 60) AS statement "
+        "FROM phantom.progress JOIN pg_catalog.pg_stat_activity USING (pid) WHERE true" +
+            condition + " ORDER BY pid");
+    if (!work.rows.empty()) print_result(sh, work, "Progress");
+    return !work.rows.empty();
+}
+
 void print_operators(shell& sh, bool with_details) {
     print_result(
         sh, ask(sh, std::string("SELECT CASE WHEN state IN ('stopped', 'failed') THEN '>' ELSE '' END AS \" \", ") +
@@ -105,7 +117,7 @@ void commands::debug_rows(command_call const& call) {
 
 void commands::live(command_call const& call) {
     std::string const which = call.rest.empty() ? "" : " AND pid = " + std::to_string(count_of(call.word()));
-    bool has_any = false;
+    bool has_any = print_progress(call.sh, which);
     for (auto const& session :
          ask(call.sh,
              "SELECT pid, query FROM pg_catalog.pg_stat_activity WHERE state = 'active'" + which + " ORDER BY pid")

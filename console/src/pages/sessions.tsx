@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { age, contains } from "../lib/format";
+import { age, contains, count } from "../lib/format";
 import { type Action, useAction, useRows } from "../lib/hooks";
 import { Badge, Card, Check, Empty, Pending, Progress, Search } from "../parts/basics";
 import { confirmAndRun } from "../parts/dialog";
@@ -19,6 +19,9 @@ interface Activity {
   query: string | null;
   xact_start: number | null;
   state_change: number | null;
+  activity: string | null;
+  done: number | null;
+  total: number | null;
 }
 
 /** A transaction of typed C++ code has no pid. */
@@ -143,6 +146,9 @@ function Blockers({ action }: { action: Action }) {
   );
 }
 
+const progressOf = ({ activity, done, total }: Activity) =>
+  `${activity}: ${count(done)}${total ? ` of ${count(total)}` : ""} rows`;
+
 function State({ state, wait_event_type: wait }: Activity) {
   if (state === "active") return <Badge tone={wait ? "warn" : "good"}>{wait ? `waiting: ${wait}` : state}</Badge>;
   return <Badge tone={state?.startsWith("idle in") ? "warn" : undefined}>{state ?? "hidden"}</Badge>;
@@ -153,7 +159,8 @@ export function Sessions() {
   const [search, setSearch] = useState("");
   const [showsIdle, setShowsIdle] = useState(true);
   const sessions = useRows<Activity>(
-    "select now(), * from pg_catalog.pg_stat_activity where pid <> pg_backend_pid() order by pid",
+    `select now(), a.*, activity, done, total from pg_catalog.pg_stat_activity a left join phantom.progress using (pid)
+      where pid <> pg_backend_pid() order by pid`,
     { everySeconds: 2 },
   );
   const shown = filtered(
@@ -201,6 +208,7 @@ export function Sessions() {
                 <>
                   <State {...row} />
                   {row.state_change && <small>for {age(row.now - row.state_change)}</small>}
+                  {row.activity && <small>{progressOf(row)}</small>}
                 </>
               ),
             },

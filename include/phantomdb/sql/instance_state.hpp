@@ -68,6 +68,7 @@ struct maintenance_work {
     std::int64_t indexes_done = 0;      ///< of those whose turn comes after the table's
     bool is_loading = false;            ///< An index build has read the table, and writes its sorted entries.
     std::uint64_t bytes = 0;            ///< COPY counts them. Its `total` includes the rows that WHERE excludes.
+    schema::object_id role = 0;
 };
 
 /// Lives in the engine that it refers to, and ends before the shard does.

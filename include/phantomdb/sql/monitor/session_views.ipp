@@ -1,4 +1,4 @@
-/// @file Defines the rows of pg_stat_activity, pg_locks and phantom.blocking.
+/// @file Defines the rows of pg_stat_activity, pg_locks, phantom.blocking and phantom.progress.
 #pragma once
 
 #include <phantomdb/env/address.hpp>
@@ -62,6 +62,21 @@ session_row censored_for(session_context const& reader, session_row const& row) 
     return rest;
 }
 
+std::string_view activity_of(maintenance_work const& work) {
+    using kind = maintenance_work::kind;
+    switch (work.what) {
+        case kind::move: return "changing the storage engine";
+        case kind::vacuum:
+        case kind::vacuum_full: return "vacuuming";
+        case kind::create_index:
+        case kind::create_index_concurrently: return work.is_loading ? "writing the index" : "reading the table";
+        case kind::rewrite: return "rewriting the table";
+        case kind::copy_from:
+        case kind::copy_to: break;
+    }
+    return "copying";
+}
+
 nullable_datum state_cell(session_row const& row) { return or_null(row.started == 0 ? "" : row.state()); }
 
 }  // namespace
@@ -93,6 +108,17 @@ void fill_locks(system_rows& rows) {
                  std::to_string(holder.who.pid) + "/" + std::to_string(known ? holder.transaction : lock.owner),
                  or_null(holder.who.pid), lock.target.mode_name(lock.mode), lock.waits_since == 0, false,
                  or_null(lock.waits_since));
+    }
+}
+
+void fill_progress(system_rows& rows) {
+    using kind = maintenance_work::kind;
+    std::lock_guard const hold(rows.session.shared.sessions_mutex);
+    for (auto const& [pid, work] : rows.session.shared.work) {
+        if (!sees_role(rows.session, work.role)) continue;
+        bool const knows_total = work.what != kind::copy_from && work.what != kind::copy_to;
+        rows.add(pid, work.database, or_null(work.table), activity_of(work), work.done,
+                 or_null(knows_total ? static_cast<std::int64_t>(work.total) : 0));
     }
 }
 

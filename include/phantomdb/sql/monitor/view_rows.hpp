@@ -42,6 +42,7 @@ std::vector<system_table> const& views();
 void fill_sessions(system_rows& rows);
 void fill_locks(system_rows& rows);
 void fill_blocking(system_rows& rows);
+void fill_progress(system_rows& rows);
 // statement_views.ipp
 void fill_stat_statements(system_rows& rows);
 void fill_stat_statements_info(system_rows& rows);

@@ -17,7 +17,11 @@ public:
         : session_(session) {
         std::lock_guard hold(session_.shared.sessions_mutex);
         outer_ = session_.shared.work.extract(session_.number);
-        session_.shared.work[session_.number] = {session_.options.database, what, table, index};
+        session_.shared.work[session_.number] = {.database = session_.options.database,
+                                                 .what = what,
+                                                 .table = table,
+                                                 .index = index,
+                                                 .role = session_.session_role};
     }
     ~work_report() {
         std::lock_guard hold(session_.shared.sessions_mutex);

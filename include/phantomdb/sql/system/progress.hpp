@@ -1,6 +1,7 @@
 /// @file Fills the `pg_stat_progress_…` views. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 
 namespace phantomdb::sql {
@@ -11,7 +12,8 @@ void each_work(system_rows& rows, std::initializer_list<maintenance_work::kind> 
     for (auto const& [number, one] : rows.session.shared.work) {
         if (std::find(kinds.begin(), kinds.end(), one.what) == kinds.end()) continue;
         auto const* database = rows.catalog.find_database(one.database);
-        show(number, database ? database->id : 0u, one);
+        if (monitor::sees_role(rows.session, one.role)) show(number, database ? database->id : 0u, one);
+        else rows.add(number, database ? database->id : 0u, one.database);
     }
 }
 
