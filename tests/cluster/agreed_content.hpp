@@ -6,8 +6,10 @@
 
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/codec/hash64.hpp>
+#include <phantomdb/mvcc/staging/merger.hpp>
 #include <phantomdb/raft/entry.hpp>
 #include <phantomdb/sim/random.hpp>
+#include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 #include <phantomdb/testing/simulation/node_surroundings.hpp>
 
@@ -41,7 +43,12 @@ inline std::string end_of(table in) {
     return key_of(static_cast<table>(static_cast<std::uint32_t>(in) + 1), 0).substr(0, 4);
 }
 
-/// Of a content: equal for equal ones. Records of engines are left out, as stores add to them.
+/// Stores add to the records of engines, and the model applies a staged commit all at once.
+inline bool is_outside_model(std::string_view key) {
+    return codec::object_of_engine_record(key) || storage::object_of(key) == mvcc::staged_commits_id;
+}
+
+/// Of a content: equal for equal ones.
 class content_digest {
 public:
     void put(std::string_view key, std::string_view value) { sum_ += of(key, value); }
@@ -50,7 +57,7 @@ public:
 
 private:
     static std::uint64_t of(std::string_view key, std::string_view value) {
-        return codec::object_of_engine_record(key) ? 0 : sim::mix(codec::hash64(key), codec::hash64(value));
+        return is_outside_model(key) ? 0 : sim::mix(codec::hash64(key), codec::hash64(value));
     }
     std::uint64_t sum_ = 0;
 };
@@ -61,6 +68,7 @@ public:
     explicit agreed_content(std::int64_t total) : total_(total) { after_.emplace_back(); }
 
     raft::log_index last() const { return entries_.empty() ? first_ : entries_.rbegin()->first; }
+    std::uint64_t staged_commits() const { return staged_commits_; }
     bool has_tables() const { return has_tables_; }
 
     /// Some node is about to apply `e`, having applied all before it.
@@ -75,7 +83,7 @@ public:
             throw violation("node " + std::to_string(by) + " applies " + std::to_string(e.index) + " after " +
                             std::to_string(last()));
         entries_.emplace(e.index, e);
-        if (e.kind == raft::entry_kind::command && !e.data.empty()) apply(std::string(e.data.view()), e.index);
+        if (e.kind == raft::entry_kind::command && !e.data.empty()) apply(visible_writes(e.data.view()), e.index);
         after_.push_back(digest_);
     }
 
@@ -123,7 +131,7 @@ private:
         std::string said;
         std::size_t shown = 0;
         auto const show = [&](std::string_view key, char const* how) {
-            if (codec::object_of_engine_record(key) || ++shown > 5) return;
+            if (is_outside_model(key) || ++shown > 5) return;
             said += "; ";
             for (unsigned char const byte : key)
                 said += "0123456789abcdef"[byte >> 4], said += "0123456789abcdef"[byte & 15];
@@ -149,6 +157,21 @@ private:
 
     content_digest after(raft::log_index index) const {
         return index < first_ ? content_digest{} : after_[index - first_];
+    }
+
+    /// The writes of a staged commit take effect with its commit record, and merges change nothing.
+    std::string visible_writes(std::string_view command) {
+        namespace staging = mvcc::staging;
+        auto const batch = storage::write_batch::from_bytes(std::string(command));
+        staging::batch_role const role = staging::role_of(batch);
+        if (role == staging::batch_role::ordinary) return batch.bytes();
+        std::string& writes = staged_[std::string(batch.first_key().substr(staging::id_offset, 8))];
+        if (role == staging::batch_role::invisible) {
+            writes += staging::writes_in_part(batch).bytes();
+            return {};
+        }
+        ++staged_commits_;
+        return batch.bytes() + writes;
     }
 
     void apply(std::string bytes, raft::log_index index) {
@@ -189,6 +212,8 @@ private:
     std::map<raft::log_index, raft::entry> entries_;
     std::map<std::string, std::string, std::less<>> content_;  // after the last of them
     std::map<std::uint64_t, raft::log_index> told_;
+    std::map<std::string, std::string> staged_;
+    std::uint64_t staged_commits_ = 0;
     content_digest digest_;
     std::vector<content_digest> after_;
 };

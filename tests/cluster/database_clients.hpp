@@ -113,7 +113,9 @@ private:
                 case 4: write_register(self, random); break;
                 case 5: transfer(random); break;
                 case 6:
-                    around_.only_moves_shards&& random.chance(1, 2) ? keep_own_row(self, random) : add_up(random);
+                    // A merge of the client's last commit does look like a change.
+                    around_.only_moves_shards && !around_.spills && random.chance(1, 2) ? keep_own_row(self, random)
+                                                                                        : add_up(random);
                     break;
                 default: scribble(random); break;
             }
@@ -232,7 +234,7 @@ private:
     /// `number`: its own, once it may be told of.
     void commit(database_node& node, transaction& t, std::uint64_t& number) {
         number = ++transactions_;
-        t.put(key_of(table::told, number), "");
+        t.put(key_of(table::told, number), std::string(around_.spills && number % 4 == 0 ? 1200 : 0, 'x'));
         told_[number] = fate::unknown;
         std::uint64_t const remote_epoch = t.choose_leader() != nullptr ? t.leader_epoch() : 0;
         raft::log_index const place = t.commit();

@@ -27,11 +27,15 @@ public:
     void compare() {
         if (!is_up()) return;
         std::string const name = "node " + std::to_string(id());
-        if (shard().newest().routed() == nullptr) return around_.agreed.compare(shard().newest(), name);
+        if (shard().filter()->snapshot().routed() == nullptr) return around_.agreed.compare(shard().newest(), name);
         auto const map = calls_->shards().map();
+        auto rows = shard().store().snapshot();
+        bool const has_blocks = mvcc::staging::has_commit_records(rows);  // Every node has all blocks.
+        if (has_blocks)
+            rows = rows.through(std::make_shared<mvcc::staging::snapshot_overlay<decltype(rows)> const>(rows));
         around_.agreed.compare_part(
-            shard().store().snapshot(), name, [&](auto key) { return map->span_of(key).is_complete_on(id()); },
-            [&](auto key) { return map->span_of(key).is_applied_on(id()); });
+            rows, name, [&](auto key) { return map->span_of(key).is_complete_on(id()); },
+            [&](auto key) { return has_blocks || map->span_of(key).is_applied_on(id()); });
     }
 
     /// Whether it still keeps something for a transaction.
@@ -51,7 +55,26 @@ private:
     using store_type = shard_type::store_type;
 
     void restored() override { compare(); }
-    void opened() override { calls_.emplace(around_, id(), shard(), member()); }
+    void opened() override {
+        calls_.emplace(around_, id(), shard(), member());
+        if (!around_.spills) return;
+        shard().spill_account()->configure(1, 1, -1, -1);
+        shard().locks().wait_by(
+            [this](std::function<bool()> is_granted, auto) { around_.wait(std::move(is_granted)); });
+    }
+    /// Merging staged commits waits for the group, so it needs a fiber.
+    void maintain() override {
+        if (!around_.spills) return shard().maintain();
+        if (std::exchange(is_maintaining_, true)) return;
+        calls_->run([this] {
+            try {
+                shard().maintain();
+            } catch (error const& e) {
+                if (e.code == errc::data_corrupted) throw violation("maintenance fails: " + e.message);
+            }
+            is_maintaining_ = false;
+        });
+    }
     void steps() override {
         if (around_.has_shards && around_.now % 20 == 0) look_after_shards();
         calls_->step();
@@ -167,7 +190,7 @@ private:
     surroundings& around_;
     std::optional<cluster::shard_steward> steward_;
     std::uint64_t steward_epoch_ = 0;
-    bool is_editing_ = false;
+    bool is_editing_ = false, is_maintaining_ = false;
     std::optional<cluster::shard_node<shard_type>::image_draft> draft_;
     std::optional<node_calls<shard_type>> calls_;
 };

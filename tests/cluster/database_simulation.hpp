@@ -23,9 +23,10 @@ namespace phantomdb::test {
 
 class database_simulation {
 public:
-    explicit database_simulation(std::uint64_t seed, blunder made = blunder::none)
+    explicit database_simulation(std::uint64_t seed, blunder made = blunder::none, bool spills = false)
         : around_(seed, made, database_clients::accounts * database_clients::opening_balance) {
         sim::random_source& random = around_.random;
+        around_.spills = spills;
         around_.writes_anywhere = seed % 2 == 0;
         only_hands_over_ = seed % 32 == 31;
         around_.only_moves_shards = seed % 24 == 18;
@@ -84,6 +85,7 @@ public:
 
     sight_counts const& seen() const { return around_.seen; }
     std::uint64_t commits() const { return clients_->commits(); }
+    std::uint64_t staged_commits() const { return around_.agreed.staged_commits(); }
     std::uint64_t reads() const { return clients_->reads(); }
     /// A number out of all that has happened: equal for equal runs, and hardly for others.
     std::uint64_t trace() const { return around_.trace; }

@@ -32,6 +32,19 @@ TEST_CASE("databases: nothing is violated, and commits succeed again, whatever h
     }
 }
 
+TEST_CASE("databases: transactions that spill and commit in stages are atomic under every fault") {
+    char const* const wanted = std::getenv("PHANTOMDB_RAFT_SEEDS");
+    std::uint64_t const seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 60;
+    std::uint64_t staged = 0;
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+        INFO("seed " << seed);
+        test::database_simulation one(seed, test::blunder::none, true);
+        CHECK(one.run().value_or("") == "");
+        staged += one.staged_commits();
+    }
+    CHECK(staged > 3 * seeds);
+}
+
 TEST_CASE("databases: a seed gives the same run") {
     for (std::uint64_t seed = 1; seed <= 10; ++seed) {
         test::database_simulation first(seed), again(seed), other(seed + 1);

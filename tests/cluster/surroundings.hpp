@@ -82,6 +82,7 @@ struct surroundings final : testing::node_surroundings {
     client* running = nullptr;
     bool writes_anywhere = false;  ///< clients write on nodes that do not lead
     bool has_shards = false, shuffles_shards = false;
+    bool spills = false;             ///< Transactions of more than a kilobyte spill, and commit in stages.
     cluster::placement_goals goals;  ///< with `copies`, the real steward looks after the shards
     bool only_moves_shards = false;  ///< there is no other fault, so clients must notice nothing
     std::uint64_t processes = 0;     ///< that have started

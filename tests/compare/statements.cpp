@@ -41,6 +41,14 @@ TEST_CASE("generated statements do to phantomd what they do to PostgreSQL") {
     CHECK(all.changes > 300);
 }
 
+TEST_CASE("generated statements have PostgreSQL's results when everything spills") {
+    if (!test::private_postgres::shared()) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    compare::started_servers const servers;
+    test::sql_client owner(servers.pair().subject.connection("postgres"));
+    REQUIRE(owner.query("alter role current_user set phantomdb.operator_memory = 1").ok());
+    CHECK(play(servers.pair(), 1, 4).size() > 20);
+}
+
 TEST_CASE("generated scenarios have PostgreSQL's results") {
     if (!test::private_postgres::shared()) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
     std::string const kind =

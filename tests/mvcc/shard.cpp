@@ -571,7 +571,7 @@ TEST_CASE("what a large transaction took goes back to the system with a checkpoi
     {
         auto t = db->begin();
         for (int i = 0; i < 800'000; ++i) {
-            t.lock("a row of some table " + std::to_string(i));
+            t.lock(storage::object_prefix(1) + "a name in memory " + std::to_string(i));  // Row locks would spill.
             if (i % 1000 == 0) others.push_back(std::make_unique<char[]>(100));
         }
         t.rollback();

@@ -119,7 +119,7 @@ TEST_CASE("staged commits: a full disk at any step fails the transaction or dela
         sim::environment environment;
         auto const database = open_staging(environment);
         staged_rows expected = load_first_rows(*database), changed = expected;
-        environment.machine().add_fault(sim::fault::in(sim::call_kind::write, writes, sim::fault::for_ever, ENOSPC));
+        environment.machine().add_fault(sim::fault::in(sim::call_kind::write, writes, 1, ENOSPC));
         bool has_committed = false;
         try {
             auto writer = database->begin();

@@ -115,8 +115,8 @@ void read_all(Snapshot const& snapshot, database::reader const& to) {
     for (cursor.seek({}); cursor.valid(); cursor.next()) to(cursor.key(), cursor.value());
 }
 
-/// A `shard` with any store and log.
-template <class Shard>
+/// A `shard` with any store and log. With `MemoryKb`, larger transactions spill and commit in stages.
+template <class Shard, int MemoryKb = 0>
 class shard_database final : public database {
 public:
     explicit shard_database(sim::environment world) {
@@ -125,6 +125,7 @@ public:
         options.log = small_log();
         options.store = small_store();
         shard_ = Shard::open(std::string(database_folder), options, std::move(world));
+        if constexpr (MemoryKb != 0) shard_->spill_account()->configure(MemoryKb, MemoryKb, -1, -1);
     }
 
     void commit(changes const& all, commit_options options) override {
@@ -159,6 +160,7 @@ public:
         auto scan = view.scan("", "");
         storage::slice entry;
         while (scan.next(entry)) {
+            if (storage::object_of(entry.key) == mvcc::staged_commits_id) continue;
             if (!codec::object_of_engine_record(entry.key)) to(entry.key, entry.value);
         }
     }

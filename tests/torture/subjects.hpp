@@ -18,6 +18,9 @@ inline std::vector<subject> const& subjects() {
             "memory"),
         subject_of<shard_database<
             mvcc::shard<storage::engines_of<environment>, storage::local_log<environment>, environment>>>("database"),
+        subject_of<shard_database<
+            mvcc::shard<storage::engines_of<environment>, storage::local_log<environment>, environment>, 2>>(
+            "spilling"),
         subject_of<store_database<storage::btree_store<environment>>>("btree"),
         subject_of<store_database<storage::lsm_store<environment>>>("lsm"),
         subject_of<log_database<>>("log"),

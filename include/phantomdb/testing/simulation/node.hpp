@@ -160,6 +160,7 @@ protected:
     virtual void opened() {}
     virtual void steps() {}
     virtual void closes() {}
+    virtual void maintain() { shard_->maintain(); }
     virtual void follow(raft::node_id /*leader*/, raft::term_number) {}
     virtual void advanced(std::span<storage::logged_batch const>, raft::entry_id /*last*/, bool /*skips*/) {}
     virtual void hear_call(raft::node_id /*from*/, std::string const&) {}
@@ -457,7 +458,7 @@ private:
     }
     void checkpoint() {
         try {
-            if (around_.random.chance(1, 3)) shard_->maintain();
+            if (around_.random.chance(1, 3)) maintain();
             shard_->checkpoint();
             around_.say(id(), "has a checkpoint to ", shard_->store().applied());
             around_.reach(sight::checkpoint);
