@@ -37,9 +37,9 @@
 #include <phantomdb/database/work_engine.ipp>
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/row_chains.ipp>
-#include <phantomdb/exec/sorted_keys.ipp>
 #include <phantomdb/exec/typed/bm25_scorer.ipp>
 #include <phantomdb/exec/typed/integer_groups.ipp>
+#include <phantomdb/exec/typed/overflow.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
 #include <phantomdb/exec/window_frames.ipp>
 #include <phantomdb/exec/window_partition.ipp>

@@ -7,9 +7,8 @@
 #include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/work_engine.hpp>
 #include <phantomdb/schema/materialized.hpp>
+#include <phantomdb/storage/spill/key_set.hpp>
 #include <phantomdb/table/lock_batches.hpp>
-
-#include <boost/unordered/unordered_flat_set.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -44,7 +43,7 @@ struct untyped_work::changes::statement {
     exec::sql_transaction& transaction;
     exec::table_writer writer;
     detail::row_draft draft;
-    boost::unordered_flat_set<std::string> changed{};  // keys of rows that were found by a query
+    storage::key_set changed{};  // keys of rows that were found by a query
     std::string erased{}, ordered{};
     std::optional<exec::sql_view> first_view{};  // before any trigger has run
     unsigned begun_events = 0;                   // bits of `schema::trigger_event`
@@ -178,7 +177,7 @@ struct untyped_work::changes::statement {
         if (!how.resolve(as_read(*stored), incoming, values)) return std::nullopt;
         auto const new_key = update_row(key, *stored, how.assigned, values);
         if (!new_key) return std::nullopt;
-        changed.emplace(*new_key);
+        changed.insert(*new_key, transaction.spill_account());
         return as_read(writer.written_row());
     }
 
@@ -197,7 +196,7 @@ struct untyped_work::changes::statement {
 
     /// The row of a key that comes for the first time.
     std::optional<std::string> take(std::string_view row_key) {
-        if (!changed.emplace(row_key).second) return std::nullopt;
+        if (!changed.insert(row_key, transaction.spill_account())) return std::nullopt;
         auto const stored = transaction.get(row_key);
         if (stored && writer.has_nested_statements()) {  // the query computed new values from what it saw
             if (auto const seen = first_view->get(row_key); !seen || *seen != *stored)
@@ -255,7 +254,7 @@ std::optional<std::string_view> untyped_work::changes::insert_row(exec::row_inse
             return updates ? statement_.resolve_conflict(how, *rival) : std::nullopt;
     }
     std::string_view const key = statement_.writer.insert(*table.stored, statement_.draft.row());
-    if (updates) statement_.changed.emplace(key);
+    if (updates) statement_.changed.insert(key, statement_.transaction.spill_account());
     return statement_.as_read(statement_.writer.written_row());
 }
 

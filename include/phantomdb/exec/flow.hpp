@@ -9,7 +9,7 @@
 ///     transform(context, unit, projection, sink)         pass on what a projection makes of each row
 ///     for_each(unit, f)                                  f(row) for each row, in order
 ///     key_reader<Keys>                                   prepare(context, unit), then get(row): a key to hash and compare
-///     row_store<Child>                                   keeps rows: push(row) → number
+///     row_store<Child>                                   keeps rows: push(context, row), then [number]
 ///     joiner<Left, Right, Kind, Condition>               pairs rows and applies the join's kind and condition
 ///     emitter<Shape>                                     passes on rows made one by one
 ///
@@ -24,9 +24,15 @@
 
 namespace phantomdb::exec {
 
-/// The `Overflow` of a join that keeps its right side in memory, whatever its size.
+/// How the `Overflow` of an operator continues when memory runs out.
+enum class overflow_kind : std::uint8_t {
+    none,
+    takes_over,     ///< It finishes the work (exec/vector/spill/).
+    extends_table,  ///< The operator continues, and asks it for what is not in memory (exec/typed/spilling_tables.hpp).
+};
+
 struct no_overflow {
-    static constexpr bool can_spill = false;
+    static constexpr overflow_kind kind = overflow_kind::none;
 
     template <class Context>
     static constexpr no_overflow make(Context&) {

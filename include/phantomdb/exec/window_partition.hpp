@@ -6,6 +6,7 @@
 #include <phantomdb/exec/window_frames.hpp>
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/query/ir.hpp>
+#include <phantomdb/storage/spill/record_sorter.hpp>
 
 #include <array>
 #include <cstddef>
@@ -16,15 +17,23 @@
 
 namespace phantomdb::exec {
 
-/// The sort keys of a row, as codec/key.hpp encodes them, and the number under which the operator keeps the row.
-struct window_entry {
-    std::string partition, order;
-    std::size_t row = 0;
-};
+/// Sorts the rows of a window externally, and returns one partition at a time.
+class window_sorter {
+public:
+    explicit window_sorter(storage::spill_account* account) : sorted_(account) {}
 
-void sort_window_entries(call_context const& call, std::vector<window_entry>& entries);
-/// Returns the partition of sorted entries that begins at `first`.
-array_view<window_entry> partition_at(array_view<window_entry> entries, std::size_t first);
+    /// `key` has the partition's key and then the order key. This changes `row`.
+    void add(std::string_view key, std::size_t partition_bytes, std::string& row);
+    /// Returns order keys and rows, which are valid until the next call. The result is empty at the end.
+    array_view<storage::slice> next_partition();
+
+private:
+    storage::record_sorter sorted_;
+    std::vector<storage::slice> members_;
+    arena memory_;
+    storage::slice next_;
+    bool has_next_ = false;
+};
 
 /// The offsets of a frame's ends.
 struct frame_offsets {
@@ -45,14 +54,14 @@ constexpr bool merges_exactly(aggregate_id id) {
            is_integer(function.result) || function.result == type_id::numeric || function.result == type_id::interval;
 }
 
-/// One partition with the frames of its rows. It borrows the entries.
+/// One partition with the frames of its rows.
 class window_partition {
 public:
-    /// Both get the numbers under which the operator keeps its rows.
+    /// Both get the positions of rows in the partition.
     using accumulator = window_accumulator;
     using argument_reader = window_argument_reader;
 
-    window_partition(array_view<window_entry> entries, query::frame const& frame, frame_offsets const& offsets);
+    window_partition(array_view<storage::slice> entries, query::frame const& frame, frame_offsets const& offsets);
 
     /// Both put one result for each entry into `out`.
     void compute(query::window_function function, std::size_t argument_count, argument_reader read,
@@ -60,7 +69,6 @@ public:
     void aggregate(call_context const& call, accumulator const& states, std::vector<nullable_datum>& out) const;
 
 private:
-    array_view<window_entry> entries_;
     std::vector<window_position> positions_;
 };
 

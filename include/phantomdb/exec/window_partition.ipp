@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/exec/interruptible_sort.hpp>
+#include <phantomdb/codec/varint.hpp>
 #include <phantomdb/exec/window_partition.hpp>
 #include <phantomdb/value/compare.hpp>
 #include <phantomdb/value/numeric.hpp>
@@ -11,19 +11,21 @@
 
 namespace phantomdb::exec {
 
-void sort_window_entries(call_context const& call, std::vector<window_entry>& entries) {
-    auto const precedes = [](window_entry const& a, window_entry const& b) {
-        if (int const order = a.partition.compare(b.partition); order != 0) return order < 0;
-        if (int const order = a.order.compare(b.order); order != 0) return order < 0;
-        return a.row < b.row;
-    };
-    if (!std::ranges::is_sorted(entries, precedes)) interruptible_sort(call, entries.begin(), entries.end(), precedes);
+void window_sorter::add(std::string_view key, std::size_t partition_bytes, std::string& row) {
+    codec::append_fixed(row, static_cast<std::uint32_t>(partition_bytes));
+    sorted_.add(key, row);
 }
 
-array_view<window_entry> partition_at(array_view<window_entry> entries, std::size_t first) {
-    std::size_t last = first;
-    while (last < entries.size() && entries[last].partition == entries[first].partition) ++last;
-    return entries.subspan(first, last - first);
+array_view<storage::slice> window_sorter::next_partition() {
+    members_.clear();
+    memory_.reset();
+    if (!has_next_ && !sorted_.next(next_)) return {};
+    auto const lasting = [&](std::string_view bytes) { return sorted_.has_spilled() ? memory_.copy(bytes) : bytes; };
+    auto const partition_bytes = codec::load_fixed<std::uint32_t>(&next_.value[next_.value.size() - 4]);
+    std::string_view const partition = lasting(next_.key.substr(0, partition_bytes));
+    for (has_next_ = true; has_next_ && next_.key.starts_with(partition); has_next_ = sorted_.next(next_))
+        members_.push_back({lasting(next_.key.substr(partition_bytes)), lasting(next_.value)});
+    return members_;
 }
 
 void require_range_offset(type_id type, nullable_datum offset) {
@@ -41,15 +43,14 @@ std::int64_t checked_frame_offset(nullable_datum offset, char const* end) {
                 std::string("frame ") + end + " offset must not be negative");
 }
 
-window_partition::window_partition(array_view<window_entry> entries, query::frame const& frame,
-                                   frame_offsets const& offsets)
-    : entries_(entries) {
-    auto const key_of = [entries](std::size_t row) { return std::string_view(entries[row].order); };
+window_partition::window_partition(array_view<storage::slice> entries, query::frame const& frame,
+                                   frame_offsets const& offsets) {
+    auto const key_of = [entries](std::size_t row) { return entries[row].key; };
     window_frames frames(entries.size(), key_of, frame, offsets.before, offsets.after);
     positions_.reserve(entries.size());
-    for (window_entry const& entry : entries) {
+    for (std::size_t row = 0; row < entries.size(); ++row) {
         auto const edge = [&](std::vector<std::string> const& keys) {
-            return keys.empty() ? std::string_view() : keys[entry.row];
+            return keys.empty() ? std::string_view() : keys[row];
         };
         positions_.push_back(frames.next(edge(offsets.starts), edge(offsets.ends)));
     }
@@ -57,19 +58,16 @@ window_partition::window_partition(array_view<window_entry> entries, query::fram
 
 void window_partition::compute(query::window_function function, std::size_t argument_count, argument_reader read,
                                std::vector<nullable_datum>& out) const {
-    auto const argument = [&](std::size_t row, std::size_t ordinal) { return read(entries_[row].row, ordinal); };
     out.resize(positions_.size());
     for (window_position const& at : positions_)
-        out[at.row] = window_function_value(function, at, argument_count, argument);
+        out[at.row] = window_function_value(function, at, argument_count, read);
 }
 
 void window_partition::aggregate(call_context const& call, accumulator const& states,
                                  std::vector<nullable_datum>& out) const {
-    auto const add = [&](std::size_t state, std::size_t row) { states.add(state, entries_[row].row); };
-    accumulator const by_position{states.restart, add, states.merge, states.finish, states.may_merge};
     sliding_aggregate sliding;
     out.resize(positions_.size());
-    for (window_position const& at : positions_) out[at.row] = sliding.value(call, by_position, at);
+    for (window_position const& at : positions_) out[at.row] = sliding.value(call, states, at);
 }
 
 }  // namespace phantomdb::exec

@@ -67,6 +67,7 @@ struct data_directory::engine {
     void use(std::unique_ptr<mvcc::local_shard> opened) {
         shard = std::move(opened);
         host = shard.get();
+        facts.spill = host->spill_account();
     }
     /// Reads the catalog, or makes that of an empty directory. `add_system`: as of `stored_catalog`.
     void read_catalog(std::function<void(schema::catalog_edit&)> add_system = {}) {

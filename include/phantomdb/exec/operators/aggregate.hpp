@@ -4,6 +4,7 @@
 #include <phantomdb/exec/flow.hpp>
 
 #include <cstddef>
+#include <utility>
 
 namespace phantomdb::exec {
 
@@ -28,8 +29,8 @@ struct lone_group_sink {
 
 /// `Keys` number the groups; `States` hold the aggregates of each: `grow(groups)`, `add(context, unit, group_of_row)`,
 /// `row(context, groups, n)` makes the row of group n. Without keys there is exactly one group, also for no input.
-/// Groups come out in order of first appearance.
-template <class Child, class Keys, class States, class Output>
+/// Groups come out in order of first appearance, followed by those that the `Overflow` has deferred.
+template <class Child, class Keys, class States, class Output, class Overflow = no_overflow>
 struct hash_aggregate {
     using flow = typename Output::flow;
 
@@ -42,9 +43,25 @@ struct hash_aggregate {
     flow_signal run(Context& context, Sink&& sink) {
         auto state = states.make();
         auto groups = keys.make_table();
+        [[maybe_unused]] Overflow spill;
         if constexpr (requires { Keys::none_at_all; }) {
             state.grow(1);
             child.run(context, lone_group_sink<Context, decltype(state)>{context, state});
+        } else if constexpr (Overflow::kind == overflow_kind::extends_table) {
+            child.run(context, [&](auto& row) {
+                auto const key = keys.get(context, row);
+                std::pair<std::uint32_t, bool> group{};
+                if (!spill.is_active()) group = groups.insert(key);
+                else if (group.first = spill.find_or_defer(groups, key, row); group.first == groups.none)
+                    return flow_signal::more;
+                if (group.second) {
+                    state.grow(groups.size());
+                    spill.note_group(context.call, groups, state);
+                }
+                state.assign(row, group.first);
+                state.add(context, row);
+                return flow_signal::more;
+            });
         } else {
             if (keys.size() == 0) state.grow(1);
             child.run(context, [&](auto& unit) {
@@ -64,9 +81,13 @@ struct hash_aggregate {
             });
         }
         auto out = output.make();
-        std::size_t count = state.size();
-        for (std::size_t n = 0; n < count; ++n) {
-            if (out.put(context, state.row(context, groups, n), sink) == flow_signal::stop) return flow_signal::stop;
+        for (bool has_groups = true; std::exchange(has_groups, false);) {
+            for (std::size_t n = 0, count = state.size(); n < count; ++n) {
+                if (out.put(context, state.row(context, groups, n), sink) == flow_signal::stop)
+                    return flow_signal::stop;
+            }
+            if constexpr (Overflow::kind == overflow_kind::extends_table)
+                has_groups = spill.is_active() && spill.load_batch(context, keys, groups, state);
         }
         return out.flush(sink);
     }

@@ -15,9 +15,8 @@ namespace phantomdb::exec {
 ///    join and the rest of the condition.
 /// 3. A full or mirrored join then passes on the right rows nothing matched.
 ///
-/// An `Overflow` takes the join over if the right side outgrows its memory (exec/vector/spill/external_join.hpp).
-template <class Left, class Right, class LeftKeys, class RightKeys, class Rows, class Joiner,
-          class Overflow = no_overflow>
+/// The `Overflow` handles a right side that outgrows its memory (exec/flow.hpp).
+template <class Left, class Right, class LeftKeys, class RightKeys, class Rows, class Joiner, class Overflow>
 struct hash_join {
     using flow = typename Joiner::flow;
 
@@ -38,7 +37,7 @@ struct hash_join {
         [[maybe_unused]] auto spill = overflow.make(context);
         right.run(context, [&](auto& unit) {
             right_keys.prepare(context, unit);
-            if constexpr (Overflow::can_spill) {
+            if constexpr (Overflow::kind == overflow_kind::takes_over) {
                 if (spill.takes(right_keys.keyed(unit), kept, &groups, &chains)) return flow_signal::more;
             }
             if constexpr (requires { right_keys.prefetch(groups, unit); }) right_keys.prefetch(groups, unit);
@@ -46,13 +45,19 @@ struct hash_join {
                 auto&& key = right_keys.get(context, row);
                 bool null = RightKeys::is_null(key);
                 if (null && !full) return;
-                kept.push(context, row);
+                if constexpr (Overflow::kind == overflow_kind::extends_table) {
+                    if (!kept.has_room(context.call, groups.policy().bytes()))
+                        return spill.add(kept, groups, key, row, full);
+                    kept.push_resident(row);
+                } else {
+                    kept.push(context, row);
+                }
                 if (null) chains.add();
                 else chains.add(groups.insert(key).first);
             });
             return flow_signal::more;
         });
-        if constexpr (Overflow::can_spill) {
+        if constexpr (Overflow::kind == overflow_kind::takes_over) {
             if (spill.is_active()) return spill.finish(context, left, &left_keys, joiner, sink);
         }
         chains.settle();
@@ -75,11 +80,28 @@ struct hash_join {
                 auto&& key = left_keys.get(context, row);
                 if (LeftKeys::is_null(key)) return;
                 std::uint32_t group = groups.find(key);
-                if (group == groups.none) return;
-                for (std::uint32_t at = chains.first(group); at != chains.end && pairs.wants_more(row);
-                     at = chains.next(at)) {
-                    signal = pairs.candidate(context, row, kept[at], at, sink);
-                    if (signal == flow_signal::stop) return;
+                if constexpr (Overflow::kind == overflow_kind::extends_table) {
+                    // Both kinds of partners share one call, because the rest of the plan is inlined into it.
+                    std::uint32_t at = group == groups.none ? chains.end : chains.first(group);
+                    for (bool is_first = true; signal == flow_signal::more && pairs.wants_more(row);) {
+                        typename Right::flow::row const* partner = nullptr;
+                        std::size_t number = at;
+                        if (at != chains.end) {
+                            partner = &kept.resident(std::exchange(at, chains.next(at)));
+                        } else {
+                            if (!kept.beyond().is_active()) return;
+                            partner = spill.next(kept, groups, key, std::exchange(is_first, false));
+                            if (partner == nullptr) return;
+                            number = spill.number();
+                        }
+                        signal = pairs.candidate(context, row, *partner, number, sink);
+                    }
+                } else if (group != groups.none) {
+                    for (std::uint32_t at = chains.first(group); at != chains.end && pairs.wants_more(row);
+                         at = chains.next(at)) {
+                        signal = pairs.candidate(context, row, kept[at], at, sink);
+                        if (signal == flow_signal::stop) return;
+                    }
                 }
             });
             return signal == flow_signal::stop ? signal : pairs.end(context, sink);

@@ -22,13 +22,13 @@ struct loop_join {
         auto kept = rows.make();
         [[maybe_unused]] auto spill = overflow.make(context);
         right.run(context, [&](auto& unit) {
-            if constexpr (Overflow::can_spill) {
+            if constexpr (Overflow::kind == overflow_kind::takes_over) {
                 if (spill.takes({unit, {}, {}}, kept, nullptr, nullptr)) return flow_signal::more;
             }
             Right::flow::for_each(unit, [&](auto const& row) { kept.push(context, row); });
             return flow_signal::more;
         });
-        if constexpr (Overflow::can_spill) {
+        if constexpr (Overflow::kind == overflow_kind::takes_over) {
             if (spill.is_active()) return spill.finish(context, left, nullptr, joiner, sink);
         }
         auto pairs = joiner.make();

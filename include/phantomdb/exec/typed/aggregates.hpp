@@ -4,6 +4,7 @@
 #include <phantomdb/base/object_list.hpp>
 #include <phantomdb/exec/group_table.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
+#include <phantomdb/exec/typed/spilling_tables.hpp>
 #include <phantomdb/functions/aggregate.hpp>
 
 #include <array>
@@ -117,7 +118,8 @@ struct typed_aggregates {
                 using key =
                     std::tuple<std::int64_t,
                                decltype(evaluate<Scope, Arg>(std::declval<Context&>(), std::declval<Row const&>()))...>;
-                return group_table<typed_keys<key, type_id::int8, expression_at<Scope, Arg>.type.id...>>();
+                return spilling_set<
+                    group_table<typed_keys<key, type_id::int8, expression_at<Scope, Arg>.type.id...>>>();
             }
             decltype(with_arguments<Scope, E>([]<node... Arg>() { return make<Arg...>(); })) table;
             bool fresh(Context& context, std::uint32_t group, Row const& row) {
@@ -125,8 +127,8 @@ struct typed_aggregates {
                     if (!holds(evaluate<Scope, filter>(context, row))) return false;
                 }
                 return with_arguments<Scope, E>([&]<node... Arg>() {
-                    return table.insert(std::make_tuple(std::int64_t{group}, evaluate<Scope, Arg>(context, row)...))
-                        .second;
+                    return table.insert(context.call,
+                                        std::make_tuple(std::int64_t{group}, evaluate<Scope, Arg>(context, row)...));
                 });
             }
         };
@@ -145,6 +147,9 @@ struct typed_aggregates {
             else return groups[n];
         }
         std::size_t size() const { return groups.size(); }
+        std::size_t bytes() const {
+            return size() * (3 * sizeof(state) + (std::is_trivially_destructible_v<state> ? 0 : 128));
+        }
         void grow(std::size_t n) {
             if constexpr (!alone) groups.extend(n);
         }

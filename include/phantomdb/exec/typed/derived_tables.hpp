@@ -28,7 +28,7 @@ struct derived_columns {
     using row = source_row<Source, cells>;
     template <std::size_t... I>
     static auto keys_of(std::index_sequence<I...>) -> typed_keys<values, columns[I].type.id...>;
-    using set = group_table<decltype(keys_of(ordinals{}))>;
+    using set = spilling_set<group_table<decltype(keys_of(ordinals{}))>>;
 
     /// Reads the result of the relation `Input`.
     template <node Input, class Row>
@@ -39,14 +39,8 @@ struct derived_columns {
         }(ordinals{});
     }
 
-    /// Rows that outlive the batches they came in.
-    struct store {
-        object_list<values> rows;
-        arena memory;
-
-        void push(values const& one) { rows.push_back(kept(memory, row{{one}}).cells.values); }
-        void clear() { rows.clear(), memory.reset(); }
-    };
+    /// Sources with the same column types have the same type of store.
+    using store = typename row_flow<source_row<0, cells>>::row_store;
 
     template <class Sink>
     static flow_signal pass(values const& one, Sink& sink) {
@@ -54,9 +48,15 @@ struct derived_columns {
         return sink(unit);
     }
     template <class Sink>
-    static flow_signal pass_all(object_list<values> const& rows, Sink& sink) {
-        for (values const& one : rows) {
-            if (pass(one, sink) == flow_signal::stop) return flow_signal::stop;
+    static flow_signal pass_all(store& rows, Sink& sink) {
+        arena own_copy;  // Another reader may run inside of the sink, and replace the pages that the store has read.
+        for (std::size_t number = 0; number < rows.size(); ++number) {
+            auto stored = rows[number];
+            if (!rows.is_resident(number)) [[unlikely]] {
+                own_copy.reset();
+                stored = kept(own_copy, stored);
+            }
+            if (pass(stored.cells.values, sink) == flow_signal::stop) return flow_signal::stop;
         }
         return flow_signal::more;
     }
@@ -93,25 +93,24 @@ struct typed_set_operation {
         } else {
             typename columns::set seen;
             auto const pass_new = [&](auto const& values) {
-                return seen.insert(values).second ? pass(values) : flow_signal::more;
+                return seen.insert(context.call, values) ? pass(values) : flow_signal::more;
             };
             if constexpr (r.set == query::set_kind::union_) {
                 return run_left(pass_new) == flow_signal::stop ? flow_signal::stop : run_right(pass_new);
             } else if constexpr (r.set == query::set_kind::except) {
-                run_right([&](auto const& values) { return seen.insert(values), flow_signal::more; });
+                run_right([&](auto const& values) { return seen.insert(context.call, values), flow_signal::more; });
                 return run_left(pass_new);
             } else {
                 typename columns::set wanted;
-                run_right([&](auto const& values) { return wanted.insert(values), flow_signal::more; });
-                return run_left([&](auto const& values) {
-                    return wanted.find(values) == wanted.none ? flow_signal::more : pass_new(values);
-                });
+                run_right([&](auto const& values) { return wanted.insert(context.call, values), flow_signal::more; });
+                return run_left(
+                    [&](auto const& values) { return wanted.contains(values) ? pass_new(values) : flow_signal::more; });
             }
         }
     }
 };
 
-/// The cache has the rows of the previous round under this key, as a pointer to an `object_list` of tuples.
+/// The cache has the rows of the previous round under this key, as a pointer to their store.
 constexpr node working_key(query::relation const& r) { return -2 - r.detail; }
 
 /// Passes each row on as soon as it is found, so that a limit ends a recursion that would not end by itself.
@@ -130,14 +129,14 @@ struct typed_recursion {
         std::conditional_t<r.all, no_key, typename columns::set> seen;
         auto const add = [&](typename columns::values const& values) {
             if constexpr (!r.all) {
-                if (!seen.insert(values).second) return flow_signal::more;
+                if (!seen.insert(context.call, values)) return flow_signal::more;
             }
-            next.push(values);
+            next.push(context, {{values}});
             return columns::pass(values, sink);
         };
-        context.subqueries->template state_of<void const*>(working_key(r), [](void const*&) {}) = &previous.rows;
+        context.subqueries->template state_of<void*>(working_key(r), [](void*&) {}) = &previous;
         flow_signal signal = start.run(context, [&](auto& row) { return add(columns::template read<r.left>(row)); });
-        while (signal == flow_signal::more && !next.rows.empty()) {
+        while (signal == flow_signal::more && next.size() != 0) {
             context.call.check_cancelled();
             std::swap(previous, next);
             next.clear();
@@ -154,9 +153,9 @@ struct typed_working_rows {
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
-        void const* const rows =
-            context.subqueries->template state_of<void const*>(working_key(relation_at<Scope, R>), [](void const*&) {});
-        return columns::pass_all(*static_cast<object_list<typename columns::values> const*>(rows), sink);
+        void* const rows =
+            context.subqueries->template state_of<void*>(working_key(relation_at<Scope, R>), [](void*&) {});
+        return columns::pass_all(*static_cast<typename columns::store*>(rows), sink);
     }
 };
 
@@ -184,14 +183,14 @@ private:
     }();
 
     template <node Source, class Context>
-    static auto const& rows_of(Context& context) {
+    static auto& rows_of(Context& context) {
         using first = derived_columns<Scope, Source>;
         auto const fill = [&](typename first::store& kept_rows) {
             run_subplan<Scope, r.left>(context, no_outer{}, [&](auto& row) {
-                return kept_rows.push(first::template read<r.left>(row)), flow_signal::more;
+                return kept_rows.push(context, {{first::template read<r.left>(row)}}), flow_signal::more;
             });
         };
-        return context.subqueries->outermost().template state_of<typename first::store>(r.left, fill).rows;
+        return context.subqueries->outermost().template state_of<typename first::store>(r.left, fill);
     }
 };
 

@@ -72,7 +72,7 @@ struct empty_row {
     static constexpr bool has = false;
 };
 
-inline empty_row kept(arena&, empty_row) { return {}; }
+empty_row kept(auto&, empty_row) { return {}; }
 
 template <class Scope, node E, class Context, class Row>
 auto evaluate(Context& context, Row const& row);

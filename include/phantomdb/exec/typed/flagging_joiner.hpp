@@ -50,7 +50,7 @@ public:
         for (std::size_t number = 0; number < rows.size(); ++number) {
             if (flags_[number] != (Kind == query::join_kind::semi)) continue;
             flow_signal signal = flow_signal::more;
-            if constexpr (is_test) signal = sink(rows[number]);
+            if constexpr (is_test) signal = pass(rows[number], sink);
             else signal = pass({{}, kept_side(rows[number])}, sink);
             if (signal == flow_signal::stop) return signal;
         }

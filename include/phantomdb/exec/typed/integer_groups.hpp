@@ -7,6 +7,7 @@
 #pragma once
 
 #include <phantomdb/exec/group_table.hpp>
+#include <phantomdb/exec/typed/overflow.hpp>
 #include <phantomdb/exec/typed/value.hpp>
 
 #include <cstddef>
@@ -24,11 +25,17 @@ public:
 
     integer_groups();
     integer_groups(integer_groups&&) noexcept;
+    integer_groups& operator=(integer_groups&&) noexcept;
     ~integer_groups();
 
     std::uint32_t size() const { return static_cast<std::uint32_t>(keys().size()); }
     integer_groups const& policy() const { return *this; }
     std::tuple<std::int64_t> operator[](std::size_t number) const { return {keys()[number]}; }
+    std::size_t bytes() const { return keys().size() * 64; }
+    template <class T>
+    static void encode(std::string& out, std::tuple<T> const& key) {
+        append_group_key(out, type_id::int8, to_nullable_datum(std::get<0>(key)));
+    }
 
     template <class T>
     std::pair<std::uint32_t, bool> insert(std::tuple<T> const& key) {

@@ -9,6 +9,7 @@ namespace phantomdb::exec {
 
 integer_groups::integer_groups() = default;
 integer_groups::integer_groups(integer_groups&&) noexcept = default;
+integer_groups& integer_groups::operator=(integer_groups&&) noexcept = default;
 integer_groups::~integer_groups() = default;
 
 void integer_groups::hash_all() {

@@ -73,6 +73,7 @@ struct screened_groups {
         first.insert(std::make_tuple(std::get<0>(key)));
         return all.insert(key);
     }
+    auto const& policy() const { return all.policy(); }
     void settle() { first.settle(); }
     template <class Key>
     std::uint32_t find(Key const& key) const {
@@ -129,8 +130,6 @@ struct whole_row_key {
 /// Sort keys as bytes.
 template <class Scope, slice S>
 struct typed_order {
-    template <class Context, class Row>
-    void prepare(Context&, Row const&) {}
     template <class Context, class Row>
     void append(Context& context, std::string& out, Row const& row) {
         [&]<std::size_t... I>(std::index_sequence<I...>) {

@@ -56,7 +56,7 @@ struct masked_cells {
         static_assert((Mask >> C & 1) != 0);
         return std::get<std::popcount(Mask & ((std::uint64_t{1} << C) - 1))>(values);
     }
-    masked_cells kept([[maybe_unused]] arena& memory) const {
+    masked_cells kept([[maybe_unused]] auto& memory) const {
         return [&]<std::size_t... I>(std::index_sequence<I...>) {
             return masked_cells{{copied(memory, std::get<I>(values))...}};
         }(std::index_sequence_for<Ts...>{});

@@ -7,26 +7,27 @@
 #pragma once
 
 #include <phantomdb/exec/operators/aggregate.hpp>
-#include <phantomdb/exec/operators/distinct.hpp>
 #include <phantomdb/exec/operators/filter.hpp>
 #include <phantomdb/exec/operators/hash_join.hpp>
 #include <phantomdb/exec/operators/limit.hpp>
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
 #include <phantomdb/exec/operators/project.hpp>
-#include <phantomdb/exec/operators/sort.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
 #include <phantomdb/exec/typed/aggregates.hpp>
 #include <phantomdb/exec/typed/change.hpp>
 #include <phantomdb/exec/typed/derived_tables.hpp>
+#include <phantomdb/exec/typed/distinct.hpp>
 #include <phantomdb/exec/typed/expression.hpp>
 #include <phantomdb/exec/typed/flagging_joiner.hpp>
 #include <phantomdb/exec/typed/key_reader.hpp>
 #include <phantomdb/exec/typed/narrowing.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
 #include <phantomdb/exec/typed/scan.hpp>
+#include <phantomdb/exec/typed/sort.hpp>
 #include <phantomdb/exec/typed/subquery.hpp>
 #include <phantomdb/exec/typed/window.hpp>
+#include <phantomdb/plan/expression_facts.hpp>
 
 #include <type_traits>
 #include <utility>
@@ -161,7 +162,8 @@ auto make_join(Context& context) {
         using left_reader = std::conditional_t<plan_at<Scope, p.left>.kind == plan::operator_kind::table_scan,
                                                probe_reader, cancellable_key_reader<probe_reader>>;
         using right_reader = build_key_reader<join_key_reader<decltype(right_keys), decltype(left_keys)>>;
-        return hash_join<left, right, left_reader, right_reader, rows, pairs>{
+        return hash_join<left, right, left_reader, right_reader, rows, pairs,
+                         typename indexed_partners<right_row>::recipe>{
             make_operator<Scope, p.left>(context), build_side(), {}, {}, {}, {}, keeps_right};
     }
 }
@@ -215,14 +217,16 @@ auto make_operator(Context& context) {
         });
         using states = typed_aggregates<Scope, p.relation, Context, row, decltype(keys), mask>;
         using emitters = typename row_flow<typename states::row>::emitters;
-        return hash_aggregate<child, decltype(keys), states, emitters>{below(), {}, {}, {}};
+        // The key of a deferred row is evaluated twice.
+        constexpr bool defers = with_nodes<Scope::query.lists, r.expressions>(
+            []<node... E>() { return sizeof...(E) != 0 && !(plan::is_volatile(Scope::query.view(), E) || ...); });
+        using deferred = std::conditional_t<defers, deferred_groups<row>, no_overflow>;
+        return hash_aggregate<child, decltype(keys), states, emitters, deferred>{below(), {}, {}, {}};
     } else if constexpr (p.kind == operator_kind::sort) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         using child = operator_of<Scope, p.left, Context>;
-        using flow = typename child::flow;
-        return sort<child, typed_order<Scope, r.sort>, typename flow::row_stores,
-                    typed_bound<Scope, p.bound, p.bound_offset>, typename flow::emitters>{
-            make_operator<Scope, p.left>(context), {}, {}, {}, {}};
+        return sort<child, typed_order<Scope, r.sort>, typed_bound<Scope, p.bound, p.bound_offset>>{
+            make_operator<Scope, p.left>(context), {}, {}};
     } else if constexpr (p.kind == operator_kind::limit) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         using child = operator_of<Scope, p.left, Context>;

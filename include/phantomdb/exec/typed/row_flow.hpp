@@ -8,6 +8,8 @@
 #include <phantomdb/base/object_list.hpp>
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/group_table.hpp>
+#include <phantomdb/exec/typed/overflow.hpp>
+#include <phantomdb/exec/typed/packed_row.hpp>
 #include <phantomdb/exec/typed/value.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/value/compare.hpp>
@@ -21,7 +23,7 @@ namespace phantomdb::exec {
 
 using query::node;
 
-/// The columns of one source. `Cells` has `get<C>()`, and `kept(arena&)` where it borrows from the batch it came in.
+/// The columns of one source. `Cells` has `get<C>()`, and `kept(memory)` where it borrows from the batch it came in.
 template <node Source, class Cells>
 struct source_row {
     Cells cells;
@@ -77,7 +79,7 @@ struct tuple_cells {
 namespace detail {
 
 template <class T>
-T copied(arena& memory, T const& v) {
+T copied(auto& memory, T const& v) {
     if constexpr (std::is_same_v<plain_of<T>, std::string_view>) {
         if (missing(v)) return v;
         return T(memory.copy(plain(v)));
@@ -117,21 +119,21 @@ bool equal_values(T const& a, T const& b) {
 
 /// A row that outlives the batch it came in: what it borrows is copied. Bytes of a store are valid until its cursor moves on.
 template <class Cells, node S>
-source_row<S, Cells> kept(arena& memory, source_row<S, Cells> const& row) {
+source_row<S, Cells> kept(auto& memory, source_row<S, Cells> const& row) {
     if constexpr (requires { row.cells.kept(memory); }) return {row.cells.kept(memory)};
     else return row;
 }
 template <node S, class... Ts>
-source_row<S, tuple_cells<Ts...>> kept(arena& memory, source_row<S, tuple_cells<Ts...>> const& row) {
-    return {{std::apply([&](auto const&... v) { return std::tuple<Ts...>(detail::copied(memory, v)...); },
+source_row<S, tuple_cells<Ts...>> kept(auto& memory, source_row<S, tuple_cells<Ts...>> const& row) {
+    return {{std::apply([&](auto const&... v) { return std::tuple<Ts...>{detail::copied(memory, v)...}; },
                         row.cells.values)}};
 }
 template <class L, class R>
-joined_row<L, R> kept(arena& memory, joined_row<L, R> const& row) {
+joined_row<L, R> kept(auto& memory, joined_row<L, R> const& row) {
     return {kept(memory, row.left), kept(memory, row.right)};
 }
 template <class R>
-outer_row<R> kept(arena& memory, outer_row<R> const& row) {
+outer_row<R> kept(auto& memory, outer_row<R> const& row) {
     if (row.absent) return row;
     return {kept(memory, row.row), false};
 }
@@ -161,6 +163,11 @@ public:
         kept_.push_back(std::apply([&](auto const&... v) { return key(detail::copied(memory_, v)...); }, k));
     }
     key const& operator[](std::size_t number) const { return kept_[number]; }
+    /// Returns the memory that the whole table needs while it grows.
+    std::size_t bytes() const { return kept_.size() * (3 * sizeof(key) + 48) + memory_.reserved(); }
+    static void encode(std::string& out, key const& k) {
+        std::apply([&](auto const&... v) { (append_group_key(out, Types, to_nullable_datum(v)), ...); }, k);
+    }
 
 private:
     template <std::size_t... I>
@@ -201,19 +208,45 @@ struct row_flow {
     }
     static std::uint64_t size(Row const&) { return 1; }
 
+    /// A list of rows that continues in an `overflow`.
     class row_store {
     public:
         template <class Context>
-        std::size_t push(Context&, Row const& r) {
-            rows_.push_back(kept(memory_, r));
-            return rows_.size() - 1;
+        void push(Context& context, Row const& r) {
+            if (has_room(context.call, 0)) push_resident(r);
+            else spill(r);
         }
-        std::size_t size() const { return rows_.size(); }
-        Row& operator[](std::size_t number) { return rows_[number]; }
+        std::size_t size() const { return rows_.size() + spilled_rows_; }
+        /// A row that is not resident is valid until the next call.
+        Row operator[](std::size_t number) { return number < rows_.size() ? rows_[number] : read(number); }
+        bool is_resident(std::size_t number) const { return number < rows_.size(); }
+        void clear() {
+            rows_.clear();
+            memory_.reset();
+            if (std::exchange(spilled_rows_, 0) != 0) *this = row_store();
+        }
+
+        bool has_room(call_context const& call, std::size_t other_bytes) {
+            return overflow_.has_room(call, rows_.size() * (3 * sizeof(Row) + 16) + memory_.reserved() + other_bytes);
+        }
+        void push_resident(Row const& r) { rows_.push_back(kept(memory_, r)); }
+        Row const& resident(std::size_t number) const { return rows_[number]; }
+        [[gnu::noinline, gnu::cold]] void spill(Row r) {
+            pack_row(overflow_.new_row(), r);
+            overflow_.append_row();
+            ++spilled_rows_;
+        }
+        overflow& beyond() { return overflow_; }
 
     private:
+        [[gnu::noinline, gnu::cold]] Row read(std::size_t number) {
+            return unpack_row<Row>(overflow_.row_at(number - rows_.size()));
+        }
+
         object_list<Row> rows_;
         arena memory_;
+        overflow overflow_;
+        std::size_t spilled_rows_ = 0;
     };
     struct row_stores {
         row_store make() const { return {}; }

@@ -76,7 +76,7 @@ struct stored_cells {
         if constexpr (has_key) return {entry.value, layout, entry.key};
         else return {entry.value, layout};
     }
-    stored_cells kept(arena& memory) const {
+    stored_cells kept(auto& memory) const {
         if constexpr (has_key) return {memory.copy(bytes), layout, memory.copy(key)};
         else return {memory.copy(bytes), layout};
     }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
+#include <phantomdb/exec/typed/spilling_tables.hpp>
 #include <phantomdb/exec/typed/subquery_cache.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 
@@ -146,21 +147,25 @@ private:
     static nullable<bool> test_kept_values(Context& context, Left const& left) {
         constexpr type_id type = Scope::query.view().columns_of(source)[0].type.id;
         using value = physical_type<type>;
+        constexpr bool is_hashed =
+            plan::hashable(detail::expression_at<Scope, detail::argument_at<Scope, E, 0>>.type.id, type);
+        using table = group_table<typed_keys<std::tuple<value>, type>>;
         struct value_set {
-            group_table<typed_keys<std::tuple<value>, type>> values;
+            std::conditional_t<is_hashed, spilling_set<table>, table> values;
             bool has_null = false;
         };
         value_set const& set = kept<value_set>(context, [&](value_set& state) {
             run(context, empty_row{}, [&](auto& inner) {
                 auto const right = inner.template get<source, 0>();
                 if (missing(right)) state.has_null = true;
+                else if constexpr (is_hashed) state.values.insert(context.call, std::tuple<value>(plain(right)));
                 else state.values.insert(std::tuple<value>(plain(right)));
                 return flow_signal::more;
             });
         });
-        if constexpr (plan::hashable(detail::expression_at<Scope, detail::argument_at<Scope, E, 0>>.type.id, type)) {
-            if (set.values.size() == 0 && !set.has_null) return e.flag;
-            if (!missing(left) && set.values.find(std::tuple<value>(plain(left))) != set.values.none) return !e.flag;
+        if constexpr (is_hashed) {
+            if (set.values.resident().size() == 0 && !set.has_null) return e.flag;
+            if (!missing(left) && set.values.contains(std::tuple<value>(plain(left)))) return !e.flag;
             return missing(left) || set.has_null ? nullable<bool>() : nullable<bool>(e.flag);
         } else {
             return test_each(context, left, [&](auto const& test) {

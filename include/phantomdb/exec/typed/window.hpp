@@ -14,7 +14,7 @@
 
 namespace phantomdb::exec::detail {
 
-/// One call over a window, with its arguments for all rows and its results for one partition.
+/// One call over a window, with its arguments and results for one partition.
 template <class Scope, node E>
 struct typed_window_call {
     static constexpr auto const& e = expression_at<Scope, E>;
@@ -33,6 +33,11 @@ struct typed_window_call {
                                         : nullable_datum{}),
              ...);
         });
+    }
+
+    void clear() {
+        arguments.clear();
+        is_counted.clear();
     }
 
     void compute(call_context& call, window_partition const& partition) {
@@ -86,41 +91,49 @@ struct typed_window {
 
     template <class Sink>
     flow_signal run(Context& context, Sink&& sink) {
-        typename Child::flow::row_store rows;
-        typename calls::states states;
-        std::vector<window_entry> entries;
-        frame_offsets offsets;
-        arena arguments, results;
+        using input_row = typename Child::flow::row;
+        window_sorter sorted(context.call.session.spill);
+        std::string key, bytes;
         child.run(context, [&](auto& row) {
-            window_entry& entry = entries.emplace_back();
-            entry.row = rows.push(context, row);
-            with_nodes<Scope::query.lists, r.partition>(
-                [&]<node... E>() { (append<E>(context, entry.partition, row, {}), ...); });
-            typed_order<Scope, r.sort>{}.append(context, entry.order, row);
-            add_range_end<r.window_frame.start_offset>(context, offsets.starts, row);
-            add_range_end<r.window_frame.end_offset>(context, offsets.ends, row);
-            std::apply([&](auto&... call) { (call.add(context, row, arguments), ...); }, states);
+            key.clear();
+            with_nodes<Scope::query.lists, r.partition>([&]<node... E>() { (append<E>(context, key, row, {}), ...); });
+            std::size_t const partition_bytes = key.size();
+            typed_order<Scope, r.sort>{}.append(context, key, row);
+            pack_row(bytes.erase(), row);
+            sorted.add(key, partition_bytes, bytes);
             return flow_signal::more;
         });
-        if (entries.empty()) return flow_signal::more;
-        sort_window_entries(context.call, entries);
+        array_view<storage::slice> members = sorted.next_partition();
+        if (members.empty()) return flow_signal::more;
+        typename calls::states states;
+        frame_offsets offsets;
         offsets.before = distance<r.window_frame.start_offset>(context, "starting");
         offsets.after = distance<r.window_frame.end_offset>(context, "ending");
-        call_context call = context.call.with_memory(results);
-        for (std::size_t first = 0; first < entries.size();) {
-            array_view<window_entry> const members = partition_at(entries, first);
+        arena memory;
+        call_context call = context.call.with_memory(memory);
+        for (; !members.empty(); members = sorted.next_partition()) {
+            memory.reset();
+            offsets.starts.clear();
+            offsets.ends.clear();
+            std::apply([](auto&... state) { (state.clear(), ...); }, states);
+            for (storage::slice const& member : members) {
+                context.call.memory.reset();
+                auto const row = unpack_row<input_row>(member.value);
+                add_range_end<r.window_frame.start_offset>(context, offsets.starts, row);
+                add_range_end<r.window_frame.end_offset>(context, offsets.ends, row);
+                std::apply([&](auto&... state) { (state.add(context, row, memory), ...); }, states);
+            }
             window_partition const partition(members, r.window_frame, offsets);
-            results.reset();
             std::apply([&](auto&... state) { (state.compute(call, partition), ...); }, states);
             for (std::size_t i = 0; i < members.size(); ++i) {
+                context.call.memory.reset();
                 auto const cells = [&]<class... Calls>(Calls const&... state) {
                     return typename calls::cells{
                         {from_nullable_datum<typename Calls::result::value_type>(state.results[i])...}};
                 };
-                typename flow::row unit{rows[members[i].row], {std::apply(cells, states)}};
+                typename flow::row unit{unpack_row<input_row>(members[i].value), {std::apply(cells, states)}};
                 if (sink(unit) == flow_signal::stop) return flow_signal::stop;
             }
-            first += members.size();
         }
         return flow_signal::more;
     }

@@ -55,12 +55,10 @@ void erase_old(mvcc::local_shard& shard, exec::sql_transaction& transaction, std
     if (wanted > known + step && transaction.lock(horizon, mvcc::lock_mode::update, mvcc::lock_wait::skip))
         transaction.put(horizon, digits_of(wanted));
     std::string const to = outcome_key(digits_of(known));
-    storage::slice old[at_once];
     std::vector<std::string> keys;
     {
         auto scan = transaction.latest_view().scan(outcome_key("0"), to);
-        std::size_t const n = scan.next_chunk(old);
-        for (std::size_t i = 0; i < n; ++i) keys.emplace_back(old[i].key);
+        for (storage::slice old; keys.size() < at_once && scan.next(old);) keys.emplace_back(old.key);
     }
     for (std::string const& key : keys) transaction.erase(key);
 }

@@ -46,6 +46,7 @@ public:
 
 protected:
     void read_commit_records();
+    std::size_t writes_in_first_block(unmerged_commit const& commit, std::string_view from, std::string_view to) const;
     virtual void base_get(std::span<std::string_view const> keys,
                           std::span<std::optional<storage::stored_value>> out) const = 0;
 
@@ -63,8 +64,17 @@ public:
     std::unique_ptr<storage::routed_cursor> base_cursor(std::string_view from, std::string_view to) const override {
         return std::make_unique<storage::cursor_adapter<typename Snapshot::cursor_type>>(base_.cursor(from, to));
     }
-    /// Blocks are not counted, because their keys may or may not be new.
-    std::uint64_t count(std::string_view from, std::string_view to) const override { return base_.count(from, to); }
+    /// It is an estimate, because the keys in blocks may or may not be new.
+    std::uint64_t count(std::string_view from, std::string_view to) const override {
+        std::uint64_t total = base_.count(from, to);
+        for (unmerged_commit const& commit : commits()) {
+            std::size_t const per_block = to.empty() ? 0 : writes_in_first_block(commit, from, to);
+            if (per_block == 0) continue;
+            total += per_block * std::max<std::uint64_t>(
+                                     1, base_.count(commit.block_search_key(from), commit.block_search_key(to)));
+        }
+        return total;
+    }
     storage::routed_rows const* stored_rows() const override { return base_.routed(); }
 
 private:

@@ -110,6 +110,16 @@ std::optional<std::string> overlay::first_block(unmerged_commit const& commit, s
     return std::string(entries.block_key());
 }
 
+std::size_t overlay::writes_in_first_block(unmerged_commit const& commit, std::string_view from,
+                                           std::string_view to) const {
+    if (!commit.overlaps(from, to)) return 0;
+    storage::entry_block const block = staged_cursor(*this, commit).block_for(from);
+    auto const is_counted = [&](storage::entry_block::entry const& item) {
+        return item.mark != 0 && item.key >= from && item.key < to;
+    };
+    return block ? static_cast<std::size_t>(std::ranges::count_if(block.entries(), is_counted)) : 0;
+}
+
 std::optional<storage::stored_value> overlay::get(std::string_view key) const {
     std::optional<storage::stored_value> entry;
     get_many({&key, 1}, {&entry, 1});

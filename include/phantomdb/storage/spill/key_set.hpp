@@ -3,9 +3,10 @@
 
 #include <phantomdb/storage/write_tree.hpp>
 
+#include <boost/unordered/unordered_flat_set.hpp>
+
 #include <memory>
 #include <string>
-#include <unordered_set>
 
 namespace phantomdb::storage {
 
@@ -50,7 +51,7 @@ private:
         return true;
     }
 
-    std::unordered_set<std::string> few_;
+    boost::unordered_flat_set<std::string> few_;
     std::unique_ptr<write_tree> tree_;
     std::string greatest_;  // Ascending keys need no lookup.
 };

@@ -18,7 +18,7 @@ class external_join {
 public:
     /// The `Overflow` of `hash_join` and `loop_join`.
     struct recipe {
-        static constexpr bool can_spill = true;
+        static constexpr overflow_kind kind = overflow_kind::takes_over;
 
         keyed_layout left, right;
         std::vector<std::size_t> right_positions;  ///< It says where `right.columns` are in the right side's chunks.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/flow.hpp>
+#include <phantomdb/exec/typed/spilling_tables.hpp>
 
 namespace phantomdb::exec {
 
@@ -15,8 +16,8 @@ struct distinct {
 
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
-        auto seen = keys.make_table();
-        auto first = [&](auto const& row) { return seen.insert(keys.get(context, row)).second; };
+        spilling_set<decltype(keys.make_table())> seen;
+        auto first = [&](auto const& row) { return seen.insert(context.call, keys.get(context, row)); };
         return child.run(context, [&](auto& unit) {
             keys.prepare(context, unit);
             return flow::keep_rows(unit, first, sink);
