@@ -163,6 +163,8 @@ inline void add_own_uses(std::set<object_id>& uses, type_descriptor const& type)
     }
 }
 inline void add_own_uses(std::set<object_id>& uses, database_descriptor const& database) {
+    for (auto const& publication : database.replication.publications) uses.insert(publication.owner);
+    for (auto const& subscription : database.replication.subscriptions) uses.insert(subscription.owner);
     for (auto const& extension : database.extensions) {
         if (extension.schema != pg_catalog_id) uses.insert(extension.schema);
     }

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/policy.hpp>
+#include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 
@@ -33,6 +34,7 @@ public:
         schema::catalog const& now = session.edit().now();
         for (guarded_object const& object : guarded_objects(now, std::nullopt)) look_at(now, object);
         for (auto const& database : now.databases()) {
+            look_at_replication(*database.second);
             large_object_store(session, database.first).each_object([&](guarded_object const& object) {
                 if (object.owner == role || is_named_in(object.privileges, role))
                     add(database.first, object.id,
@@ -67,6 +69,16 @@ public:
     }
 
 private:
+    void look_at_replication(schema::database_descriptor const& database) {
+        for (auto const& publication : database.replication.publications) {
+            if (publication.owner == role_)
+                add(database.id, publication.id, "owner of publication " + publication.name);
+        }
+        for (auto const& subscription : database.replication.subscriptions) {
+            if (subscription.owner == role_) add(0, subscription.id, "owner of subscription " + subscription.name);
+        }
+    }
+
     void look_at(schema::catalog const& now, guarded_object const& object) {
         schema::object_id const database = object.kind == guarded_kind::database ? 0
                                            : object.kind == guarded_kind::schema ? now.schema(object.id)->database
@@ -197,6 +209,7 @@ std::string reassign_owned(session_context& session, ast node) {
         if (std::ranges::find(owners, object.owner) != owners.end()) give_to(session, object, next);
     }
     for (schema::object_id const owner : owners) disown_sagas(session, owner, next);
+    for (schema::object_id const owner : owners) reassign_replication(session, owner, next);
     large_object_store const store(session);
     store.each_object([&](guarded_object const& seen) {
         if (std::ranges::count(owners, seen.owner) == 0) return;
@@ -213,6 +226,7 @@ std::string drop_owned(session_context& session, ast node) {
     dropping plan(session);
     for (schema::object_id owner : owners) {
         disown_sagas(session, owner, std::nullopt);
+        drop_owned_publications(session, owner);
         remove_role_from_policies(session, owner);
         large_object_store const store(session);
         store.each_object([&](guarded_object const& seen) {

@@ -12,6 +12,11 @@ namespace phantomdb::sql::ddl {
 /// Runs CREATE, ALTER or DROP of a publication or a subscription, and returns the command tag.
 std::string define_replication(session_context& session, ast node, std::string_view text);
 
+/// Gives a role's publications and subscriptions in the session's database to another role.
+void reassign_replication(session_context& session, schema::object_id owner, schema::object_id new_owner);
+/// Drops a role's publications in the session's database. As in PostgreSQL, its subscriptions stay.
+void drop_owned_publications(session_context& session, schema::object_id owner);
+
 /// Takes `keep_changes` from the WITH (…) of a new table, and has the table join the publications FOR ALL TABLES.
 void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options);
 /// Takes `keep_changes` from ALTER TABLE … SET (…) or RESET (…).

@@ -62,6 +62,7 @@ public:
         publication.owner = session_.role;
         publication.name = name;
         publication.all_tables = node_.flag("for_all_tables");
+        if (publication.all_tables) exclude_new_tables();
         add_tables(publication);
         set_options(publication);
         publications().push_back(std::move(publication));
@@ -140,8 +141,30 @@ public:
     }
 
     void change_owner(bool is_publication) {
-        std::string_view const name = node_["object"].text("sval");
-        auto const owner = role_of(session_, node_["newowner"]);
+        give_to(role_of(session_, node_["newowner"])->id, node_["object"].text("sval"), is_publication);
+    }
+
+    void reassign_owned(schema::object_id owner, schema::object_id new_owner) {
+        bool has_changed = false;
+        auto const reassign = [&](auto const& objects, bool is_publication) {
+            for (auto const& object : objects) {
+                if (object.owner != owner) continue;
+                give_to(new_owner, object.name, is_publication);
+                has_changed = true;
+            }
+        };
+        reassign(publications(), true);
+        reassign(subscriptions(), false);
+        if (has_changed) session_.edit().put(database_);
+    }
+
+    void drop_owned(schema::object_id owner) {
+        if (std::erase_if(publications(), [&](auto const& publication) { return publication.owner == owner; }) > 0)
+            finish();
+    }
+
+    void give_to(schema::object_id new_owner, std::string_view name, bool is_publication) {
+        auto const owner = session_.edit().now().role(new_owner);
         bool const needs_superuser = !is_publication || own_publication(name).all_tables;
         std::uint32_t& stored = is_publication ? own_publication(name).owner : own_subscription(name).owner;
         require_membership(session_, owner->id);
@@ -166,7 +189,7 @@ public:
         edit.put(database_);
         for (auto const& [id, table] : session_.catalog().tables()) {
             if (!can_keep_changes(*table) || edit.now().schema(table->schema)->database != database_.id) continue;
-            schema::table_descriptor next = *table;
+            schema::table_descriptor next = *edit.now().table(id);
             if (subscriptions().empty()) next.feed.keeps_versions = false;
             next.feed = required_feed(edit.now(), next);
             if (next.feed == table->feed) continue;
@@ -218,6 +241,18 @@ private:
     }
 
     // ---- publications ----
+
+    /// Waits for the transactions that create tables or schemas, which share the lock of their schema or database.
+    /// Later ones wait in turn, and then start again, because they find that the schema has been stored anew.
+    void exclude_new_tables() {
+        session_.transaction()->lock(exec::object_lock_key(database_.id));
+        for (auto const& [id, home] : session_.catalog().schemas()) {
+            if (home->database != database_.id || schema::is_temporary_schema(id, home->name)) continue;
+            session_.transaction()->lock(exec::object_lock_key(id));
+            session_.edit().put(*home);
+        }
+        if (session_.context().has_outdated_catalog()) throw exec::definitions_moved();
+    }
 
     std::vector<std::shared_ptr<schema::table_descriptor const>> named_tables() {
         std::vector<std::shared_ptr<schema::table_descriptor const>> tables;
@@ -375,6 +410,14 @@ std::string define_replication(session_context& session, ast node, std::string_v
     statement.finish();
     std::string const verb = kind.starts_with("Create") ? "CREATE" : kind.starts_with("Drop") ? "DROP" : "ALTER";
     return verb + (is_publication ? " PUBLICATION" : " SUBSCRIPTION");
+}
+
+void reassign_replication(session_context& session, schema::object_id owner, schema::object_id new_owner) {
+    replication_statement(session, {}, {}).reassign_owned(owner, new_owner);
+}
+
+void drop_owned_publications(session_context& session, schema::object_id owner) {
+    replication_statement(session, {}, {}).drop_owned(owner);
 }
 
 void begin_feed(session_context& session, schema::table_descriptor& table, ast_list options) {
