@@ -136,6 +136,7 @@
 #include <phantomdb/instance/system/call.ipp>
 #include <phantomdb/instance/system/outcome_records.ipp>
 #include <phantomdb/instance/transaction_context.ipp>
+#include <phantomdb/instance/transaction_ids.ipp>
 #include <phantomdb/mvcc/bulk_locks.ipp>
 #include <phantomdb/mvcc/local_shard.ipp>
 #include <phantomdb/mvcc/lock_table_bulk.ipp>

@@ -286,7 +286,9 @@
 #include <phantomdb/sql/parse/source_text.ipp>
 #include <phantomdb/sql/replication/change_applier.ipp>
 #include <phantomdb/sql/replication/commands.ipp>
+#include <phantomdb/sql/replication/emit_message.ipp>
 #include <phantomdb/sql/replication/feed_functions.ipp>
+#include <phantomdb/sql/replication/origins.ipp>
 #include <phantomdb/sql/replication/pgoutput.ipp>
 #include <phantomdb/sql/replication/publisher.ipp>
 #include <phantomdb/sql/replication/schema_history.ipp>

@@ -36,6 +36,14 @@ class Names(OracleStage):
                 self.assertEqual(wanted - present - listed, set(), "these need an implementation or a reason")
                 self.assertEqual(listed & present, set(), "these are no longer missing")
 
+    def test_flags_and_catalog_keys_equal_those_of_postgresql(self):
+        both = self.start("ours"), self.postgres()
+        names = ",".join(set.intersection(*(set(self.sql(server, NAMES["settings"])) for server in both)))
+        flags = f"select name, pg_settings_get_flags(name) from unnest('{{{names}}}'::text[]) name"
+        for query in flags, "select * from pg_get_catalog_foreign_keys()":
+            self.assertCountEqual(*(self.sql(server, query) for server in both))
+        self.refused(both[0], "select pg_import_system_collations('public')", "0A000")
+
     def test_every_function_written_in_sql_binds(self):
         server = self.start("ours")
         calls = """select format('explain select * from %I(%s);', proname,

@@ -6,9 +6,9 @@ import stage
 
 
 class OracleStage(stage.Stage):
-    def postgres(self):
+    def postgres(self, *options):
         self.folder.chmod(0o755)
-        server = stage.servers.Postgres(self.folder / "postgres", programs=stage.servers.POSTGRES_15)
+        server = stage.servers.Postgres(self.folder / "postgres", *options, programs=stage.servers.POSTGRES_15)
         self.addCleanup(server.stop)
         server.wait_until_ready()
         return server

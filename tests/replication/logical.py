@@ -16,6 +16,7 @@ TABLE = "create table t (id int primary key, v text); create publication p for t
 PARTITIONED = "create table t (id int primary key, v text) partition by list (id);"
 SLOT = "select slot_name from pg_create_logical_replication_slot('s', 'pgoutput');"
 REPLICATION = "postgres?replication=database"
+WITH_MESSAGES = ", 'messages', 'true'"
 ALERT = "select count(*) from phantom.alerts where name = 'PhantomDBSlotFallsBehind'"
 
 
@@ -46,6 +47,10 @@ def portable(lines):
             described[oid] = rest
         elif kind in b"BC":
             result.append((kind, len(message)))
+        elif kind == b"M":
+            result.append((kind, message[1], message[10:]))
+        elif kind == b"O":
+            result.append(message)
         elif kind == b"T":
             result.append((kind, rest[0], [described[rest[i : i + 4]] for i in range(1, len(rest), 4)]))
         else:
@@ -97,12 +102,16 @@ class Logical(Stage):
             for statement in (
                 "select slot_name from pg_copy_logical_replication_slot('s', 'twin', false, 'pgoutput')",
                 "select pg_copy_logical_replication_slot('s', 'twin'); select pg_copy_logical_replication_slot('none', dst_slot_name => 'x')",
+                "select bool_and(to_hex(xid::text::int8) = ltrim(encode(substr(data, 18), 'hex'), '0'))"
+                f" from {changes()} where get_byte(data, 0) = 66",
                 kinds("get", "null, 1"),
                 kinds("get", "null, 1").replace("'s'", "'twin'") + "select pg_drop_replication_slot('twin')",
                 kinds("get", f"(select min(lsn) from {changes()} where get_byte(data, 0) = 67), null"),
                 kinds("peek", "null, null", ", 'binary'"),
                 kinds().replace("'p'", "'missing'"),
                 kinds().replace("'1'", "'4'"),
+                *(f"select data from {changes(verb).replace('_binary', '')}" for verb in ("peek", "get")),
+                "select * from pg_logical_slot_get_changes('s', null, null); select from pg_logical_slot_peek_changes('none', null, null)",
                 SLOT,
                 SLOT.replace("'s'", "'Bad'"),
                 "select pg_replication_slot_advance('s', '0/1')",
@@ -124,6 +133,42 @@ class Logical(Stage):
             ):
                 with self.subTest(statement):
                     self.assertEqual(ours(statement), theirs(statement))
+
+    def test_logical_messages_and_origins_are_sent_as_by_postgresql(self):
+        both = self.start("a"), self.postgres()
+        emit = "select pg_logical_emit_message"
+        for server in both:
+            self.sql(server, f"create database other; {TABLE} {emit}(true, 'early', ''); {SLOT}")
+            self.sql(server, f"{emit}(true, 'other', ''); {emit}(false, 'other', '')", database="other")
+            self.sql(
+                server,
+                f"""begin; insert into t values (1); truncate t; {emit}(true, 'a', 'text'); {emit}(false, 'b', '\\x00ff'::bytea);
+                savepoint a; {emit}(true, 'undone', ''); rollback to a; insert into t values (2); commit;
+                begin; {emit}(true, 'undone', ''); {emit}(false, 'kept', ''); rollback; {emit}(true, 'alone', ''); {emit}(true, null, '');
+                select pg_replication_origin_create('far'); select pg_replication_origin_session_setup('far');
+                begin; select pg_replication_origin_xact_setup('1/2', '2020-01-01 00:00+00'); insert into t values (3); commit""",
+            )
+        crash(both[0])
+        commit_times = f"select substr(data, 19) from {changes()} where get_byte(data, 0) = 67"
+        self.assertEqual(*(self.sql(server, commit_times)[-1] for server in both))
+        self.assert_same_messages(both, changes())
+        self.assert_same_messages(both, changes("get", options=WITH_MESSAGES))
+        for server in both:
+            lsns = self.sql(server, f"{emit}(false, 'a', ''); {emit}(true, 'b', '') from generate_series(1, 2)")
+            sent = f"select encode(substr(data, 3, 8), 'hex') from {changes(options=WITH_MESSAGES)} where get_byte(data, 0) = 77"
+            self.assertEqual(self.sql(server, sent), sorted({"{:0>8}{:0>8}".format(*lsn.lower().split("/")) for lsn in lsns}))
+            first = changes("get", f"'{lsns[0]}', null", WITH_MESSAGES)
+            self.assertEqual(self.sql(server, f"select lsn, xid from {first}"), [f"{lsns[0]}|0"])
+            self.assertEqual(self.sql(server, kinds("get", "null, null", WITH_MESSAGES)), ["BMMC"])
+
+    def test_logical_messages_are_streamed_after_a_failover(self):
+        nodes = self.cluster()
+        leader = self.leader_of(nodes)
+        emit = "select pg_logical_emit_message"
+        end = self.sql(leader, f"{TABLE} {SLOT} {emit}(true, 'a', 'first'); {emit}(false, 'a', 'second')")[-1]
+        kill(leader)
+        output = self.run_tool(receiver(self.leader_of(nodes), "-o", "messages=true", "-E", end, "-f", "-"))
+        self.assertRegex(output, b"(?s)first.*second")
 
     def test_a_subscriber_gets_each_row_once_across_a_failover(self):
         nodes, subscriber = self.cluster(), self.postgres()
@@ -227,6 +272,28 @@ class Logical(Stage):
                 self.assertEqual(early("commit") + late.receive(), [])
             self.assertEqual(self.sql(server, "insert into t values (1);" + kinds()), ["BRIC"])
             self.sql(server, "drop table t; drop publication p; select pg_drop_replication_slot('s')")
+
+    def test_a_table_that_is_created_concurrently_joins_all_tables(self):
+        server = self.start("a")
+        self.sql(server, SLOT)
+        table = "create table shop.t (id int primary key)"
+        for setup, creation in ("create schema shop", table), ("", "create schema shop;" + table):
+            for first, second in itertools.permutations((creation, "create publication p for all tables")):
+                self.sql(server, setup)
+                with Client(server) as early, Client(server) as late:
+                    early("begin;" + first)
+                    late.send(second)
+                    self.eventually(server, "select count(*) from pg_locks where not granted", ["1"])
+                    self.assertEqual(early("commit") + late.receive(), [])
+                self.assertEqual(self.sql(server, "insert into shop.t values (1);" + kinds("get")), ["BRIC"])
+                self.sql(server, "drop schema shop cascade; drop publication p")
+
+    def test_the_owner_of_a_subscription_cannot_be_dropped(self):
+        server = self.start("a")
+        subscription = f"create subscription s connection 'host=127.0.0.1 port={server.port}' publication p with (enabled = false)"
+        self.sql(server, f"create role reader superuser; set role reader; {subscription}")
+        self.refused(server, "drop owned by reader; drop role reader", "2BP01")
+        self.sql(server, "reassign owned by reader to postgres; drop role reader")
 
     def test_pg_recvlogical_resumes_after_a_kill(self):
         server = self.start("a")

@@ -103,6 +103,8 @@ std::string sample_call(pdb::function_id id) {
     static std::map<std::string_view, std::string> const special{
         {"phantom.in_domain", "(random() * 0 + 1)::int::positive"},
         {"gin_clean_pending_list", "gin_clean_pending_list('by_tag')"},
+        {"pg_xact_status", "pg_xact_status('3')"},
+        {"pg_import_system_collations", "pg_import_system_collations('pg_catalog')"},
         {"pg_backend_pid", "pg_backend_pid() >= 0"},
         {"pg_cancel_backend", "pg_cancel_backend(-1)"},
         {"pg_terminate_backend", "pg_terminate_backend(-1)"},
@@ -344,6 +346,8 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
 #undef X
     std::vector<std::string> calls;
     for (pdb::function_id const id : of_sessions) calls.push_back(sample_call(id));
+    calls.emplace_back("pg_replication_origin_create('far')");
+    calls.emplace_back("pg_logical_emit_message(true, 'prefix', 'content')");
     CHECK(typed_defaults(calls, false) == std::vector<std::string>(calls.size(), "refused 0A000"));
     calls.clear();
     for (pdb::function_id const id : functions) {

@@ -25,13 +25,11 @@ inline constexpr system_view empty_catalog_tables[] = {
         label text)"},
     {12303, "pg_rules", R"(schemaname; tablename; rulename; definition text)"},
     {6102, "pg_subscription_rel", R"(srsubid oid; srrelid oid; srsubstate char; srsublsn pg_lsn)"},
-    {6000, "pg_replication_origin", R"(roident oid; roname text)"},
     {12308, "pg_stat_subscription", R"(subid oid; subname; pid int4; relid oid; received_lsn pg_lsn; last_msg_send_time timestamptz;
         last_msg_receipt_time timestamptz; latest_end_lsn pg_lsn; latest_end_time timestamptz)"},
     {12309, "pg_stat_wal_receiver", R"(pid int4; status text; receive_start_lsn pg_lsn; receive_start_tli int4; written_lsn pg_lsn;
         flushed_lsn pg_lsn; received_tli int4; last_msg_send_time timestamptz; last_msg_receipt_time timestamptz; latest_end_lsn pg_lsn;
         latest_end_time timestamptz; slot_name text; sender_host text; sender_port int4; conninfo text)"},
-    {12242, "pg_replication_origin_status", R"(local_id oid; external_id text; remote_lsn pg_lsn; local_lsn pg_lsn)"},
     {12243, "pg_stat_xact_user_functions", R"(funcid oid; schemaname; funcname; calls int8; total_time float8; self_time float8)"},
     {12310, "pg_stat_user_functions", R"(funcid oid; schemaname; funcname; calls int8; total_time float8; self_time float8)"},
 };

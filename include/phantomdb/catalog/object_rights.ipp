@@ -47,7 +47,9 @@ guarded_object guarded_head(schema::catalog const& catalog, schema::object_head 
         return made;
     }
     made.privileges = default_privileges_of(made.letter(), made.owner);
-    if (database == 0 && head.id != schema::pg_authid_id) {  // everybody reads what belongs to the system
+    constexpr schema::object_id origin_status_id = 12242;
+    bool const is_restricted = head.id == schema::pg_authid_id || head.id == origin_status_id;
+    if (database == 0 && !is_restricted) {  // everybody reads what belongs to the system
         made.is_default = false;
         made.privileges.push_back(
             {0, made.owner, head.kind == guarded_kind::schema ? rights::usage : rights::select, 0});

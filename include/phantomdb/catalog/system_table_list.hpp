@@ -106,6 +106,8 @@
     X(6106, "pg_publication_rel", "oid oid, prpubid oid, prrelid oid, prqual text, prattrs int2vector", fill_publication_members) \
     X(12305, "pg_publication_tables", "pubname name, schemaname name, tablename name, attnames _name, rowfilter text", fill_publication_tables) \
     X(12306, "pg_replication_slots", "slot_name name, plugin name, slot_type text, datoid oid, database name, temporary bool, active bool, active_pid int4, xmin xid, catalog_xmin xid, restart_lsn pg_lsn, confirmed_flush_lsn pg_lsn, wal_status text, safe_wal_size int8, two_phase bool", fill_replication_slots) \
+    X(6000, "pg_replication_origin", "roident oid, roname text", fill_origins) \
+    X(12242, "pg_replication_origin_status", "local_id oid, external_id text, remote_lsn pg_lsn, local_lsn pg_lsn", fill_origin_status) \
     X(6100, "pg_subscription", "oid oid, subdbid oid, subskiplsn pg_lsn, subname name, subowner oid, subenabled bool, subbinary bool, substream bool, subtwophasestate char, subdisableonerr bool, subconninfo text, subslotname name, subsynccommit text, subpublications _text", fill_pg_subscription)
 
 #define PHANTOMDB_OWN_REPLICATION_TABLES(X) \

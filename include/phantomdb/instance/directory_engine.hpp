@@ -14,6 +14,7 @@
 #include <phantomdb/instance/rule_surroundings.hpp>
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/instance/simulation_hooks.hpp>
+#include <phantomdb/instance/transaction_ids.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/table/constraints/domain_rules.hpp>
 #include <phantomdb/table/constraints/table_rules.hpp>
@@ -84,6 +85,10 @@ struct data_directory::engine {
     exec::sql_transaction begin(mvcc::transaction_options const& options) {
         return shard ? shard->begin(options) : begin_simulated(options);
     }
+    /// Returns the result of `txid_current`.
+    std::int64_t shown_id_of(exec::sql_transaction const& transaction) {
+        return static_cast<std::int64_t>(shard ? shown_ids.id_of(*shard, transaction.id()) : transaction.id());
+    }
     void checkpoint() {
         if (!simulation) shard->checkpoint();
     }
@@ -96,6 +101,7 @@ struct data_directory::engine {
     mvcc::transaction_host<exec::sql_transaction::store_type>* host = nullptr;  ///< the shard, as reads need it
     std::optional<exec::stored_catalog> catalog;
     exec::row_numbers numbers;
+    transaction_ids shown_ids;
     std::optional<exec::sequence_states> sequences;
     exec::rule_cache rules;
     exec::domain_cache domains;

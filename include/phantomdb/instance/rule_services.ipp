@@ -66,14 +66,13 @@ public:
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
                 PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
+                PHANTOMDB_SLOT_FUNCTIONS(X)
+                PHANTOMDB_ORIGIN_FUNCTIONS(X)
 #undef X
             case function_id::read_time:
             case function_id::change_position:
             case function_id::await_changes:
             case function_id::send_changes:
-            case function_id::export_snapshot:
-            case function_id::drop_slot:
-            case function_id::replication_lsn:
             case function_id::forget_rejected_changes:
                 throw error(errc::feature_not_supported,
                             "function " + std::string(signature_of(which).name) + " needs a SQL session to run in");

@@ -6,6 +6,7 @@
 #include <phantomdb/query/function_advisory_list.hpp>
 #include <phantomdb/query/function_information_list.hpp>
 #include <phantomdb/query/function_large_object_list.hpp>
+#include <phantomdb/query/function_origin_list.hpp>
 #include <phantomdb/query/function_saga_list.hpp>
 #include <phantomdb/query/function_slot_list.hpp>
 
@@ -119,6 +120,7 @@
     X(await_changes, "phantom.await_changes", (text, text, interval), boolean, nonstrict | volatile_) \
     X(send_changes, "phantom.send_changes", (bytea), bytea, volatile_)                         \
     PHANTOMDB_SLOT_FUNCTIONS(X)                                                                \
+    PHANTOMDB_ORIGIN_FUNCTIONS(X)                                                              \
     X(forget_rejected_changes, "phantom.forget_rejected_changes", (text), int8, volatile_)     \
     X(debug_start, "phantom.debug", (text), text, volatile_)                                   \
     X(debug_step, "phantom.debug_step", (), text, volatile_)                                   \

@@ -32,6 +32,8 @@ inline constexpr object_id replication_slots_id = 13;
 /// Large objects (sql/large_objects/store.hpp).
 inline constexpr object_id large_objects_id = 14;
 // 15: mvcc/staging/records.hpp
+/// Replication origins (sql/replication/origin_records.hpp) and epochs (instance/transaction_ids.hpp).
+inline constexpr object_id origins_and_epochs_id = 17;
 
 /// Appends an id as it begins a key.
 inline void append_id(std::string& key, object_id id) {

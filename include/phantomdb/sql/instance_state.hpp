@@ -101,6 +101,7 @@ struct instance::shared_state {
     table_statistics statistics;
     notification_hub notifications;
     slot_registry slots;
+    slot_registry origins;  ///< It has the holders of replication origins, by their keys.
     snapshot_registry exports;
     std::shared_ptr<saga_service> sagas;  ///< ends first: its workers have sessions
     std::atomic<std::uint64_t> advisory_owner{1};

@@ -117,6 +117,7 @@ public:
                                           mvcc::feed_records_id,         schema::shard_map_id,
                                           schema::replication_slots_id,  schema::large_objects_id,
                                           mvcc::staged_commits_id};
+        known.insert(schema::origins_and_epochs_id);
         for (auto const& [id, table] : catalog_.tables()) {
             known.insert(id);
             for (auto const& index : table->indexes) {

@@ -51,6 +51,7 @@ protected:
 
     /// Those that refuse anybody else, for has_function_privilege.
     static constexpr function_id superuser_functions[] = {function_id::pg_reload_conf,
+                                                          function_id::pg_rotate_logfile,
                                                           function_id::pg_stat_reset,
                                                           function_id::pg_stat_reset_table,
                                                           function_id::phantomdb_backup,

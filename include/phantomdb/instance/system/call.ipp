@@ -36,7 +36,7 @@ public:
                 caller_.directory().domains.require(catalog_, oid(1), context_, arguments_[0]);
                 return arguments_[0];
 
-            case function_id::txid_current: return number(static_cast<std::int64_t>(caller_.transaction().id()));
+            case function_id::txid_current: return number(caller_.directory().shown_id_of(caller_.transaction()));
             case function_id::pg_sleep: return sleep(), made("");
 
             case function_id::pg_stat_force_next_flush:  // what statements counted is there when they end

@@ -133,7 +133,8 @@ private:
         function_signature const* const found = signature_with_id(id);
         if (!found && std::ranges::count(value_functions, id, &value_function::id) == 0) return {};
         auto const is_it = [&](function_id one) { return found && signature_of(one).name == found->name; };
-        return has_built_in(who, wanted, std::ranges::none_of(superuser_functions, is_it));
+        bool const is_about_origins = found && found->name.find("_replication_origin_") != std::string_view::npos;
+        return has_built_in(who, wanted, !is_about_origins && std::ranges::none_of(superuser_functions, is_it));
     }
     nullable_datum may_use_type(schema::object_id who, schema::object_id id, std::string_view asked) const {
         auto const wanted = rights_named(asked, 'T');

@@ -4,6 +4,7 @@
 /// compile time; but an argument is computed wherever the body names it.
 #pragma once
 
+#include <phantomdb/sql/bind/catalog_key_query.hpp>
 #include <phantomdb/sql/bind/keyword_query.hpp>
 
 #include <algorithm>
@@ -101,6 +102,8 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_available_extension_versions", {}, "",
         "name, version, superuser, trusted, relocatable, schema, requires, comment from pg_available_extension_versions"},
     {"pg_get_keywords", {}, "", keyword_query},
+    {"pg_get_catalog_foreign_keys", {}, "", catalog_key_query},
+    {"pg_settings_get_flags", {"text"}, "_text", "phantom_setting_flags(arg1)"},
     {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},
 
     // ---- advisory locks by two numbers; the constant keeps (0, 1) apart from the lock 1 ----
@@ -162,6 +165,7 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_timezone_names", {}, "", "* from pg_timezone_names"},
     {"pg_timezone_abbrevs", {}, "", "* from pg_timezone_abbrevs"},
     {"pg_show_all_settings", {}, "", "* from pg_settings"},
+    {"pg_show_replication_origin_status", {}, "", "* from pg_replication_origin_status"},
     {"pg_lock_status", {}, "", "* from pg_locks"},
     {"pg_get_replication_slots", {}, "", R"(slot_name, plugin, slot_type, datoid, temporary, active, active_pid, xmin, catalog_xmin, restart_lsn,
         confirmed_flush_lsn, wal_status, safe_wal_size, two_phase from pg_replication_slots)"},
@@ -176,6 +180,19 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_xact_commit_timestamp_origin", {"xid"}, "record", "t as timestamp, t::text::oid as roident from pg_xact_commit_timestamp(arg1) t"},
     {"pg_last_committed_xact", {}, "record", "t::text::xid as xid, t as timestamp, t::text::oid as roident from pg_xact_commit_timestamp('3') t"},
     {"to_ascii", {"text"}, "text", "case when arg1 is not null then phantom_raise('0A000', 'encoding conversion from UTF8 to ASCII not supported') end"},
+
+    // ---- event triggers cannot be created, so every call is outside of one ----
+    {"pg_event_trigger_ddl_commands", {}, "", R"(e::oid as classid, e::oid as objid, e::int4 as objsubid, e as command_tag, e as object_type,
+        e as schema_name, e as object_identity, e::bool as in_extension, e as command
+        from phantom_raise('39P03', 'pg_event_trigger_ddl_commands() can only be called in an event trigger function') e where e is null)"},
+    {"pg_event_trigger_dropped_objects", {}, "", R"(e::oid as classid, e::oid as objid, e::int4 as objsubid, e::bool as original, e::bool as normal,
+        e::bool as is_temporary, e as object_type, e as schema_name, e as object_name, e as object_identity, e::text[] as address_names,
+        e::text[] as address_args
+        from phantom_raise('39P03', 'pg_event_trigger_dropped_objects() can only be called in a sql_drop event trigger function') e where e is null)"},
+    {"pg_event_trigger_table_rewrite_oid", {}, "oid",
+        "phantom_raise('39P03', 'pg_event_trigger_table_rewrite_oid() can only be called in a table_rewrite event trigger function')"},
+    {"pg_event_trigger_table_rewrite_reason", {}, "int4",
+        "phantom_raise('39P03', 'pg_event_trigger_table_rewrite_reason() can only be called in a table_rewrite event trigger function')"},
 
     // ---- partitions ----
     {"_pg_partition_path", {"regclass"}, "_regclass", R"(array(with recursive up (id, depth) as (

@@ -1,6 +1,7 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
+#include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <phantomdb/env/posix.hpp>
@@ -145,6 +146,7 @@ session_core::~session_core() {
     sink = nullptr;
     debugger.reset();
     rollback();
+    if (origin.id != 0) replication::release_origin(*this);
     notifications.end_session();
     temporary.end_session();
     advisory.clear();

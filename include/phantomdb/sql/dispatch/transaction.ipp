@@ -4,6 +4,7 @@
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/instance/setting_groups.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
+#include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
@@ -37,6 +38,12 @@ mvcc::isolation level_of(std::string_view name) {
     return name == "serializable"      ? mvcc::isolation::serializable
            : name == "repeatable read" ? mvcc::isolation::repeatable_read
                                        : mvcc::isolation::read_committed;
+}
+
+/// Returns whether recovery might still replay a commit that has failed with this error.
+bool leaves_commit_in_doubt(error const& failure) {
+    std::string_view const code = failure.code.view();
+    return code.starts_with("53") || code.starts_with("58") || code.starts_with("08") || code.starts_with("XX");
 }
 
 }  // namespace
@@ -120,6 +127,14 @@ void session_core::ensure_transaction() {
     watch.show_transaction(transaction_time, transaction()->id());
 }
 
+std::int64_t session_core::show_transaction_id() {
+    std::int64_t const id = shared.engine.shown_id_of(*transaction());
+    // A typed transaction can end without its session.
+    if (shown_transaction == 0 && !is_attached() && !shared.replica) shared.engine.shown_ids.track(transaction()->id());
+    shown_transaction = transaction()->id();
+    return id;
+}
+
 void session_core::start_statement(bool reads) {
     if (routines.innermost == nullptr) {
         running.time = clock();
@@ -173,10 +188,12 @@ void session_core::write_last_records() {
     if (context_->defined) transaction()->set_read_only(false);
     context_->write_sequences();
     record_outcome(*this);
+    if (origin.id != 0) replication::record_origin_progress(*this);
 }
 
 void session_core::fail_to_end(error const& wrong) {
     audit.commit_failed(wrong);
+    if (leaves_commit_in_doubt(wrong)) report_state(transaction_state::in_doubt);
     rollback();
     // Leadership moved after BEGIN had looked.
     if (has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();
@@ -202,6 +219,7 @@ bool session_core::commit() {
                 took_number && !transaction()->has_writes() && settings.active().synchronous_commit;
             watch.begin_commit();
             context_->commit();
+            report_state(transaction_state::committed);
             watch.end_commit(nullptr);
             audit.committed();
             if (tells_numbers) shared.shard->sync(shared.sequences.stored());
@@ -210,6 +228,7 @@ bool session_core::commit() {
         watch.end_commit(&wrong);
         fail_to_end(wrong);
     } catch (...) {
+        report_state(transaction_state::in_doubt);
         rollback();
         throw;
     }
@@ -227,6 +246,7 @@ bool session_core::commit() {
 }
 
 void session_core::rollback() {
+    report_state(transaction_state::aborted);
     close_lazy_queries();
     context_->rollback();
     settings.rollback();
@@ -243,7 +263,7 @@ void session_core::end_transaction() {
     watch.show_transaction(0, 0);
     context_->finish();
     transaction_mark.clear();
-    has_shown_transaction_id = false;
+    shown_transaction = 0;
     exported.clear();
     routines.end_transaction();
     took_number = false;
@@ -307,6 +327,7 @@ void session_core::fail() {
     if (is_attached()) return;  // the statement has undone itself, and the program decides what comes next
     if (block == block_state::block) {
         block = block_state::failed;
+        if (savepoints.empty()) report_state(transaction_state::aborted);
         // Nothing but a rollback can follow, at least to that savepoint.
         if (!transaction() || !transaction()->is_active()) return;
         if (savepoints.empty()) transaction()->set_late(nullptr);  // reservations end before their locks

@@ -47,6 +47,7 @@ void require_detachable_work(session_core const& session) {
     if (std::ranges::any_of(session.client.portals, is_new_held_cursor)) throw refusal("created a cursor WITH HOLD");
     if (has_changed_temporary_objects(session)) throw refusal("operated on temporary objects");
     if (session.notifications.mark() != 0) throw refusal("executed LISTEN, UNLISTEN, or NOTIFY");
+    if (session.origin.id != 0) throw refusal("a replication origin");
     // nextval takes no lock, so others would count on, and the commit would set them back.
     auto const is_old = [&](schema::object_id id) { return session.committed_catalog().sequence(id) != nullptr; };
     if (std::ranges::any_of(session.context().new_sequences, is_old))
@@ -93,6 +94,7 @@ void session_core::prepare(std::string const& name) {
     } catch (error const& wrong) {
         fail_to_end(wrong);
     } catch (...) {
+        report_state(transaction_state::in_doubt);
         rollback();
         throw;
     }
@@ -126,7 +128,9 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
     session.start_statement();
     session.transaction()->choose_leader();
     std::uint64_t const epoch = session.transaction()->epoch();
+    std::uint64_t prepared_number = 0;
     auto const permit = [&](mvcc::held_label const& label) {
+        prepared_number = label.transaction;
         if (label.owner != session.role && !session.is_superuser()) {
             throw error(errc::insufficient_privilege, "permission denied to finish prepared transaction")
                 .with_hint("Must be superuser or the user that prepared the transaction.");
@@ -141,6 +145,8 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
         cancellable const to_its_end(nullptr);
         monitor::session_watch::waiting const shown(session.watch, monitor::wait_kind::io);
         finish_prepared_transaction(session.shared.engine, name, commits, permit);
+        session.shared.engine.shown_ids.finish(prepared_number,
+                                               commits ? transaction_state::committed : transaction_state::aborted);
     } catch (error const& wrong) {
         if (!session.shared.replica || wrong.code != errc::undefined_object) throw;
         // A coordinator takes "does not exist" as final, so only a node that still leads may say it.

@@ -33,7 +33,7 @@ command parse_command(std::string_view text);
 
 struct pgoutput_options {
     std::vector<std::string> publications;
-    bool is_binary = false;
+    bool is_binary = false, sends_messages = false;
 };
 
 /// Throws PostgreSQL's errors for missing and invalid options.

@@ -206,7 +206,7 @@ pgoutput_options parse_pgoutput_options(std::vector<command_option> const& optio
         else if (option.name == "publication_names") result.publications = parse_publication_names(text);
         else if (option.name == "binary") result.is_binary = is_switched_on(option);
         else if (option.name == "streaming") allows_streaming = is_switched_on(option);
-        else if (option.name == "messages") is_switched_on(option);  // No function emits logical messages.
+        else if (option.name == "messages") result.sends_messages = is_switched_on(option);
         else if (option.name != "two_phase")
             throw error(errc::invalid_parameter_value, "unrecognized pgoutput option: " + option.name);
         else if (is_switched_on(option)) refuse_two_phase_decoding();

@@ -1,6 +1,8 @@
 /// @file Defines `pgoutput_encoder`, which writes changes in PostgreSQL's logical replication format. Private to the library.
 ///
 ///     Begin      'B' · commit LSN · time · xid
+///     Origin     'O' · remote LSN · name
+///     Message    'M' · is transactional · LSN · prefix · length · content
 ///     Type       'Y' · OID · schema · name
 ///     Relation   'R' · OID · schema · name · replica identity · count · (is key · name · type · modifier)…
 ///     Insert     'I' · OID · 'N' · row
@@ -14,6 +16,7 @@
 
 #include <phantomdb/sql/replication/schema_history.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
+#include <phantomdb/sql/replication/stream_records.hpp>
 #include <phantomdb/value/object_names.hpp>
 
 #include <map>
@@ -40,7 +43,11 @@ public:
 
     /// `history` is borrowed until the next call.
     void set_history(schema_history const& history);
-    /// Adds a change, after a Begin message if it is the first of its transaction. The message has the name and the
+    bool is_in_transaction() const { return is_in_transaction_; }
+    void begin(exec::feed_position position, std::optional<commit_origin> const& origin);
+    /// A transactional message needs an open transaction.
+    void add(exec::feed_position position, emitted_message const& message);
+    /// Adds a change to the open transaction. The message has the name and the
     /// columns of `published`, which is the table or one of its ancestors.
     void add(std::shared_ptr<schema::table_descriptor const> const& table,
              std::shared_ptr<schema::table_descriptor const> const& published, exec::feed_entry const& change);
@@ -86,6 +93,7 @@ private:
     schema_history const* history_ = nullptr;
     exec::feed_position position_;
     bool is_in_transaction_ = false;
+    std::int64_t commit_timestamp_ = 0;
     std::map<schema::object_id, relation> relations_;
     mutable std::map<schema::object_id, composite> record_types_;
     std::vector<schema::object_id> truncated_;

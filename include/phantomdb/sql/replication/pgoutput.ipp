@@ -48,15 +48,38 @@ void pgoutput_encoder::emit(std::string data) {
     ++count_;
 }
 
+void pgoutput_encoder::begin(exec::feed_position position, std::optional<commit_origin> const& origin) {
+    position_ = position;
+    is_in_transaction_ = true;
+    commit_timestamp_ = origin && origin->remote_time != 0 ? origin->remote_time : timestamp_of_commit(position.time);
+    std::string data = "B";
+    append_integers(data, position.time, commit_timestamp_, xid_of_commit(position.time));
+    emit(std::move(data));
+    if (!origin) return;
+    std::string source = "O";
+    append_integers(source, origin->remote_lsn);
+    append_name(source, origin->name);
+    emit(std::move(source));
+}
+
+void pgoutput_encoder::add(exec::feed_position position, emitted_message const& message) {
+    position_ = position;
+    flush_truncations();
+    logical_lsn const lsn = message.is_transactional() ? message.lsn : position.time + 1;
+    std::string data = "M";
+    append_integers(data, std::uint8_t{message.is_transactional()}, lsn);
+    append_name(data, message.prefix);
+    append_integers(data, static_cast<std::uint32_t>(message.content.size()));
+    emit(std::move(data) + message.content);
+    if (message.is_transactional()) return;
+    messages_.back().lsn = lsn;
+    messages_.back().xid = 0;
+}
+
 void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const& table,
                            std::shared_ptr<schema::table_descriptor const> const& published,
                            exec::feed_entry const& change) {
     position_ = change.position;
-    if (!std::exchange(is_in_transaction_, true)) {
-        std::string begin = "B";
-        append_integers(begin, position_.time, timestamp_of_commit(position_.time), xid_of_commit(position_.time));
-        emit(std::move(begin));
-    }
     bool const is_truncation = change.kind == exec::change_kind::truncate;
     if (!is_truncation || change.truncate_options != truncate_options_ || std::ranges::count(truncated_, table->id) > 0)
         flush_truncations();
@@ -91,7 +114,7 @@ void pgoutput_encoder::commit() {
     flush_truncations();
     logical_lsn const end = position_.time + 1;
     std::string data = "C";
-    append_integers(data, std::uint8_t{0}, position_.time, end, timestamp_of_commit(position_.time));
+    append_integers(data, std::uint8_t{0}, position_.time, end, commit_timestamp_);
     emit(std::move(data));
     messages_.back().lsn = end;
 }

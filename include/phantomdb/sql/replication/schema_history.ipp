@@ -12,7 +12,7 @@ namespace phantomdb::sql::replication {
 schema_history::schema_history(exec::sql_view const& view, std::shared_ptr<schema::catalog const> catalog,
                                schema::object_id database, exec::logical_lsn from)
     : catalog_(std::move(catalog)), database_(database) {
-    static schema::table_descriptor const table_zero{};  // Its changes are the truncations of partitioned tables.
+    static schema::table_descriptor const table_zero{};  // It has the records that are in no table's feed.
     feeds_.push_back({&table_zero, {}, mvcc::feed_part::retired});
     for (auto const& [id, table] : catalog_->tables()) {
         if (table->feed.keep_seconds != 0 && (database == 0 || catalog_->schema(table->schema)->database == database))

@@ -32,7 +32,9 @@ public:
     logical_lsn position() const { return std::min(cursor_.time + (cursor_.number == UINT32_MAX), end_); }
 
 private:
-    void encode_if_published(exec::feed_entry const& change);
+    void begin_transaction(exec::sql_view const& view, exec::feed_position position);
+    void encode_message(exec::sql_view const& view, exec::feed_entry const& change);
+    void encode_if_published(exec::sql_view const& view, exec::feed_entry const& change);
     void encode_batch(exec::sql_view const& view, decoding_limits limits);
 
     session_core& session_;

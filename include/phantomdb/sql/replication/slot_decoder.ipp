@@ -7,7 +7,7 @@ namespace phantomdb::sql::replication {
 
 namespace {
 
-/// A table that was created concurrently with a publication FOR ALL TABLES has no feed, and must not go unnoticed.
+/// Older versions gave no feed to a table that was created concurrently with a publication FOR ALL TABLES.
 void require_published_feeds(schema::catalog const& catalog, schema::object_id database) {
     for (auto const& [id, table] : catalog.tables()) {
         if (table->feed.keep_seconds != 0 || catalog.schema(table->schema)->database != database) continue;
@@ -61,7 +61,8 @@ void slot_decoder::encode_batch(exec::sql_view const& view, decoding_limits limi
         }
         has_more_ = bytes >= batch_bytes;
         if (has_more_) return;
-        encode_if_published(change);
+        if (change.kind == exec::change_kind::message) encode_message(view, change);
+        else if (change.kind != exec::change_kind::origin) encode_if_published(view, change);
         bytes += exec::change_version::bytes + change.before.size() + change.after.size();
         cursor_ = change.position;
     }
@@ -69,7 +70,19 @@ void slot_decoder::encode_batch(exec::sql_view const& view, decoding_limits limi
     cursor_ = exec::position_before(limits.lsn);
 }
 
-void slot_decoder::encode_if_published(exec::feed_entry const& change) {
+void slot_decoder::begin_transaction(exec::sql_view const& view, exec::feed_position position) {
+    if (!encoder_.is_in_transaction()) encoder_.begin(position, origin_of_commit(view, position.time));
+}
+
+void slot_decoder::encode_message(exec::sql_view const& view, exec::feed_entry const& change) {
+    if (!options_.sends_messages || mvcc::load_big_endian<schema::object_id>(change.before) != session_.database)
+        return;
+    auto const message = codec::unpack<emitted_message>(change.after);
+    if (message.is_transactional()) begin_transaction(view, change.position);
+    encoder_.add(change.position, message);
+}
+
+void slot_decoder::encode_if_published(exec::sql_view const& view, exec::feed_entry const& change) {
     auto const table = history_->table_of(change);
     if (!table) return;
     ancestor_list const ancestors = history_->ancestors_at(*table, change.position);
@@ -87,6 +100,7 @@ void slot_decoder::encode_if_published(exec::feed_entry const& change) {
     }
     // As in PostgreSQL, the TRUNCATE of a partition is not sent under an ancestor's name, which would empty all others.
     if (!is_selected || (top_level > 0 && change.kind == exec::change_kind::truncate)) return;
+    begin_transaction(view, change.position);
     encoder_.add(table, top_level == 0 ? table : ancestors[top_level - 1], change);
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/row_function.hpp>
+#include <phantomdb/sql/bind/slot_calls.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/slot_decoder.hpp>
 
@@ -53,9 +54,7 @@ void emit_slot_changes(session_core& session, std::span<nullable_datum const> ar
     for (bool wants_rows = true; decoder.has_more() && (wants_rows || consumes);) {
         for (logical_message const& message : decoder.read(limits)) {
             std::string const lsn = lsn_bytes(message.lsn);
-            std::string xid;
-            mvcc::append_big_endian(xid, message.xid);
-            nullable_datum const row[] = {datum{std::string_view(lsn)}, datum{std::string_view(xid)},
+            nullable_datum const row[] = {datum{std::string_view(lsn)}, datum{std::int64_t{message.xid}},
                                           datum{std::string_view(message.data)}};
             wants_rows = wants_rows && emit(row);
         }
@@ -63,11 +62,26 @@ void emit_slot_changes(session_core& session, std::span<nullable_datum const> ar
     if (consumes) slot.confirm(decoder.position());
 }
 
+/// As in PostgreSQL, errors in the slot and the options come first.
+[[noreturn]] void refuse_textual_changes(session_core& session, function_id which,
+                                         std::span<nullable_datum const> arguments) {
+    active_slot const slot(session, std::string(arguments[0].value.t));
+    slot_decoder const decoder(session, slot, 0, option_pairs(arguments.subspan(3)));
+    throw error(errc::feature_not_supported,
+                "logical decoding output plugin \"pgoutput\" produces binary output, but function \"" +
+                    std::string(signature_of(which).name) + "(name,pg_lsn,integer,text[])\" expects textual data");
+}
+
 }  // namespace
 
 nullable_datum call_slot_function(session_core& session, function_id which, exec::call_context& context,
                                   std::span<nullable_datum const> arguments) {
     if (which == function_id::export_snapshot) return datum{context.memory.copy(export_own_snapshot(session))};
+    if (which == function_id::emit_text_message || which == function_id::emit_binary_message) {
+        logical_lsn const lsn =
+            emit_message(session, arguments[0].value.i != 0, arguments[1].value.t, arguments[2].value.t);
+        return datum{context.memory.copy(lsn_bytes(lsn))};
+    }
     if (which == function_id::drop_slot) {
         require_slot_access(session);
         drop_slot(session, std::string(arguments[0].value.t), false);
@@ -86,6 +100,7 @@ void session_core::slot_rows(function_id which, std::span<nullable_datum const> 
         replication::refuse_physical_replication(std::string(signature_of(which).name));
     replication::require_slot_access(*this);
     if (arguments[0].null) throw error(errc::null_value_not_allowed, "slot name must not be null");
+    if (reads_slot_as_text(which)) replication::refuse_textual_changes(*this, which, arguments);
     if (which == function_id::peek_slot || which == function_id::consume_slot)
         return replication::emit_slot_changes(*this, arguments, which == function_id::consume_slot, emit);
 

@@ -36,6 +36,20 @@ exec::slot_record existing_slot(session_core& session, exec::sql_view const& vie
     throw error(errc::undefined_object, slot_title(name) + " does not exist");
 }
 
+void require_free_slot(session_core& session, std::string const& name) {
+    std::int64_t count = 0;
+    for (auto const& [other, slot] : exec::stored_slots(session.shared.engine.view())) {
+        if (is_abandoned(session.shared, other, slot)) continue;
+        if (other == name) throw error(errc::duplicate_object, slot_title(name) + " already exists");
+        ++count;
+    }
+    if (count < session.shared.configuration.number("max_replication_slots")) return;
+    throw error(sqlstate{"53400"}, "all replication slots are in use")
+        .with_hint("Free one or increase max_replication_slots.");
+}
+
+}  // namespace
+
 exec::sql_transaction begin_slot_change(session_core& session, std::string const& locked_key) {
     mvcc::transaction_options options;
     options.cancel = &session.cancel;
@@ -51,20 +65,6 @@ void commit_slot_change(session_core& session, exec::sql_transaction& transactio
     if (transaction.has_writes()) ++session.routines.nested_definitions;
     transaction.commit();
 }
-
-void require_free_slot(session_core& session, std::string const& name) {
-    std::int64_t count = 0;
-    for (auto const& [other, slot] : exec::stored_slots(session.shared.engine.view())) {
-        if (is_abandoned(session.shared, other, slot)) continue;
-        if (other == name) throw error(errc::duplicate_object, slot_title(name) + " already exists");
-        ++count;
-    }
-    if (count < session.shared.configuration.number("max_replication_slots")) return;
-    throw error(sqlstate{"53400"}, "all replication slots are in use")
-        .with_hint("Free one or increase max_replication_slots.");
-}
-
-}  // namespace
 
 std::string lsn_text(logical_lsn lsn) { return fmt::format("{:X}/{:X}", lsn >> 32, lsn & UINT32_MAX); }
 
@@ -101,7 +101,9 @@ void require_logical_wal_level(session_core const& session) {
 
 std::uint64_t system_identifier(session_core& session) {
     std::string const key = exec::system_identifier_key();
-    exec::sql_transaction transaction = begin_slot_change(session, key);
+    exec::sql_transaction transaction = session.begin_apart();  // `pg_control_system` also runs on followers.
+    transaction.set_cancel(&session.cancel);
+    transaction.lock(key);
     std::optional<std::string> stored = transaction.latest(key);
     if (!stored) {
         stored = codec::pack(transaction.random_number() >> 1);

@@ -3,6 +3,7 @@
 
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
+#include <phantomdb/sql/replication/origin_records.hpp>
 #include <phantomdb/sql/replication/slot_limits.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
@@ -20,7 +21,7 @@ schema::replication_descriptor const& replication_here(system_rows const& rows) 
     return rows.catalog.database(rows.session.database)->replication;
 }
 
-/// The database's owner stands in for a role that was dropped.
+/// The database's owner stands in for a role that an older version has dropped.
 schema::object_id living_owner(system_rows const& rows, schema::object_id owner) {
     return rows.catalog.role(owner) ? owner : owner_of_database(rows.catalog, rows.session.database);
 }
@@ -92,6 +93,22 @@ void fill_replication_slots(system_rows& rows) {
                  slot.record.is_temporary, holder != 0, holder != 0 ? datum{holder} : nullable_datum(), nullptr,
                  nullptr, slot.record.is_lost ? std::nullopt : std::optional(lsn), lsn, status,
                  slot.safe_bytes ? datum{*slot.safe_bytes} : nullable_datum(), false);
+    }
+}
+
+void fill_origins(system_rows& rows) {
+    for (auto const& [id, name] : replication::stored_origins(feed_view(rows))) rows.add(id, name);
+}
+
+void fill_origin_status(system_rows& rows) {
+    if (!rows.session.is_superuser())
+        throw error(errc::insufficient_privilege, "permission denied for view pg_replication_origin_status");
+    auto const& transaction = rows.session.transaction();
+    exec::sql_view const view = transaction ? transaction->latest_view() : rows.session.shared.engine.view();
+    auto const names = replication::stored_origins(view);
+    for (auto const& [id, progress] : replication::stored_progress(view)) {
+        rows.add(id, names.contains(id) ? std::optional(names.at(id)) : std::nullopt,
+                 replication::lsn_bytes(progress.remote_lsn), replication::lsn_bytes(progress.local_lsn()));
     }
 }
 

@@ -14,6 +14,7 @@
 #include <phantomdb/sql/session/routine_state.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
+#include <phantomdb/sql/session/session_origin.hpp>
 #include <phantomdb/sql/session/session_watch.hpp>
 #include <phantomdb/sql/session/statement_context.hpp>
 
@@ -65,7 +66,11 @@ public:
     std::int64_t transaction_time = 0;
     std::vector<std::shared_ptr<exported_snapshot const>> exported;
     bool has_temporary_slots = false;
-    bool has_shown_transaction_id = false;  ///< The transaction has called `txid_current`.
+    std::uint64_t shown_transaction = 0;  ///< It is the transaction's number once its ID has been requested.
+    session_origin origin;
+
+    /// Returns the result of `txid_current`, and tracks the transaction for `pg_xact_status`.
+    std::int64_t show_transaction_id();
 
     void begin(block_state as);
     /// Works in the transaction of a program until `detach`.
@@ -189,6 +194,9 @@ private:
     void write_last_records();
     /// Rolls back after a commit that failed with the exception being handled, and throws what the client is to hear.
     [[noreturn]] void fail_to_end(error const& wrong);
+    void report_state(transaction_state state) {
+        if (shown_transaction != 0) shared.engine.shown_ids.finish(shown_transaction, state);
+    }
     void end_transaction();
     void forget_indexes();
 

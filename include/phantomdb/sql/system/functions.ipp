@@ -9,6 +9,7 @@
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
+#include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -110,8 +111,9 @@ public:
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
 #undef X
+                if (which == function_id::pg_rotate_logfile) require_right_to_call(which);
                 return call_information_function(session_, which, arguments_, context_.memory);
-            case function_id::txid_current: session_.has_shown_transaction_id = true; return common_answer(which);
+            case function_id::txid_current: return number(session_.show_transaction_id());
             case function_id::pg_postmaster_start_time: return number(session_.shared.opened_at);
             case function_id::pg_stat_reset:
             case function_id::pg_stat_reset_table:
@@ -149,8 +151,15 @@ public:
             case function_id::send_changes: return made(replication::send_changes(session_, text(0)));
             case function_id::export_snapshot:
             case function_id::drop_slot:
+            case function_id::emit_text_message:
+            case function_id::emit_binary_message:
             case function_id::replication_lsn:
                 return replication::call_slot_function(session_, which, context_, arguments_);
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_ORIGIN_FUNCTIONS(X)
+#undef X
+                require_right_to_call(which);
+                return replication::call_origin_function(session_, which, arguments_, context_.memory);
             case function_id::forget_rejected_changes:
                 return number(replication::forget_rejected_changes(session_, text(0)));
             case function_id::debug_start:

@@ -21,7 +21,16 @@
 
 namespace phantomdb::exec {
 
-enum class change_kind : char { start = 'S', insert = 'I', update = 'U', erase = 'D', truncate = 'T' };
+/// Only slots read messages and origins, which are in no table's feed.
+enum class change_kind : char {
+    start = 'S',
+    insert = 'I',
+    update = 'U',
+    erase = 'D',
+    truncate = 'T',
+    message = 'M',
+    origin = 'O'
+};
 
 inline constexpr char change_is_merge = 1, change_has_tallies = 2;
 /// The other flags count the merges after the first.
@@ -79,6 +88,12 @@ void record_erasure(sql_transaction& transaction, schema::table_layout const& la
 /// Records a TRUNCATE of another database. The caller erases the older rows, and has locked the version with the empty key.
 void record_truncation(sql_transaction& transaction, schema::table_descriptor const& table,
                        change_version const& version);
+
+/// Records a message or an origin for the slots of a database, unless no slot can need it. It never waits.
+void record_for_slots(sql_transaction& transaction, std::uint32_t number, change_kind kind, schema::object_id database,
+                      std::string_view content);
+/// Returns the content of such a record.
+std::string_view content_for_slots(std::string_view stored);
 
 /// Forgets the changes of a table whose rows were written anew: its readers are told to read it again.
 void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table);

@@ -243,6 +243,22 @@ void record_truncation(sql_transaction& transaction, schema::table_descriptor co
     detail::put_erasure(transaction, table, change_kind::truncate, version, {});
 }
 
+void record_for_slots(sql_transaction& transaction, std::uint32_t number, change_kind kind, schema::object_id database,
+                      std::string_view content) {
+    bool const excludes_new_slots =
+        transaction.lock(slot_creation_lock(), mvcc::lock_mode::key_share, mvcc::lock_wait::skip);
+    if (excludes_new_slots && slot_horizon(transaction.latest_view()) == mvcc::unstamped) return;
+    detail::put_change(transaction, 0, number, detail::feed_value(kind, {}, storage::object_prefix(database), content),
+                       mvcc::feed_part::retired);
+}
+
+std::string_view content_for_slots(std::string_view stored) {
+    std::string_view database;
+    stored.remove_prefix(std::min(stored.size(), 2 + change_version::bytes));
+    if (!codec::take_bytes(stored, database)) throw error(errc::data_corrupted, "a record of a change feed is damaged");
+    return stored;
+}
+
 void restart_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
     if (table.feed.keep_seconds == 0) return;
     retire_changes(transaction, table);

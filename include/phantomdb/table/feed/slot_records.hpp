@@ -3,7 +3,7 @@
 ///     13 · 'i'                            →  the system identifier
 ///     13 · 's' · name                     →  `slot_record`
 ///     11 · 0 · 'h' · time · number        →  `past_definition`
-///     11 · 0 · 'k' · time · number        →  the TRUNCATE of a partitioned table
+///     11 · 0 · 'k' · time · number        →  the TRUNCATE of a partitioned table, a logical message or an origin
 ///     11 · table · 'k' · time · number    →  a retired change, which DDL has removed from the table's feed
 ///
 /// Slots are outside the keys of feeds, so that confirming a position does not create a newer one.

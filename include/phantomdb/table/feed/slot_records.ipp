@@ -77,6 +77,8 @@ void retire_changes(sql_transaction& transaction, schema::table_descriptor const
 }
 
 void purge_slot_history(sql_transaction& transaction) {
+    // A slot that is being created may need the newest messages.
+    if (!transaction.lock(slot_creation_lock(), mvcc::lock_mode::key_share, mvcc::lock_wait::skip)) return;
     sql_view const view = transaction.latest_view();
     logical_lsn const horizon = std::min(slot_horizon(view), end_lsn(view));
     constexpr auto history = mvcc::feed_part::history, retired = mvcc::feed_part::retired;
