@@ -25,6 +25,7 @@ struct listing_shard {
     bool is_handing_over() const { return hands_over; }
     snapshot newest() const { return {commits.size()}; }
     mvcc::lock_table& locks() { return table; }
+    storage::spill_account* spill_account() const { return nullptr; }
     std::uint64_t new_transaction_id() { return ++last_id; }
     snapshot begin_serializable(std::uint64_t) { return newest(); }
     void end_serializable(std::uint64_t) {}

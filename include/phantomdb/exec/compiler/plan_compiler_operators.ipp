@@ -209,13 +209,15 @@ compiled plan_compiler::aggregated(node number) {
     auto key_numbers = q_.list(r.expressions);
     chunk_aggregates states;
     states.key_types = types_of(key_numbers);
+    bool keeps_row_order = needs_pacing(r);
     for (node a : q_.list(r.aggregates)) {
         chunk_aggregate& call = states.calls.emplace_back(aggregate_call(a, child.layout));
         call.collects = call.kernel->destroy != nullptr && !merges_exactly(q_.expressions[a].aggregate);
+        keeps_row_order |= pacing_.has_side_effects() && plan::expression_has_side_effects(q_, a);
     }
     output_layout layout = columns_of_source(r.source);
     grouped_batch::recipe recipe(keys(key_numbers, child.layout), std::move(states), child.layout.types, layout.types,
-                                 needs_pacing(r));
+                                 keeps_row_order);
     if (p.left_keys.count == 0)
         return {detail::erased<whole_input<grouped_batch>>(number, std::move(child.run), std::move(recipe)), layout};
     return {detail::erased<presorted<grouped_batch>>(number, std::move(child.run), presorted_keys(p, child.layout),

@@ -5,6 +5,7 @@
 
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/value/datum.hpp>
+#include <phantomdb/value/type.hpp>
 
 #include <cstddef>
 #include <string>

@@ -36,6 +36,20 @@ void add_write(storage::write_cursor const& cursor, storage::write_batch& batch,
     has_feed_keys |= is_feed_key(key);
 }
 
+/// Repeats the staged erasures in `batch`, where `row_history` finds them. Returns false if they are too many for it.
+bool add_staged_erasures(own_writes const& writes, storage::write_batch& batch) {
+    std::vector<std::string> keys;
+    std::size_t bytes = 0;
+    auto cursor = writes->cursor();
+    for (cursor.seek({}); cursor.valid(); cursor.next()) {
+        if (cursor.lsn() != erased_mark || !is_stageable(cursor.key())) continue;
+        bytes += keys.emplace_back(cursor.key()).size();
+        if (bytes > row_history::most_bytes / 16) return false;
+    }
+    for (std::string const& key : keys) batch.erase(key);
+    return true;
+}
+
 }  // namespace
 
 storage::write_batch whole_batch(own_writes const& writes, bool& has_feed_keys, std::uint64_t most_bytes) {
@@ -102,7 +116,7 @@ storage::write_batch commit_writer::final_batch(own_writes const& writes, bool& 
     has_feed_keys |= has_feed_keys_;
     add_erased_spans(writes, batch);
     std::string const moves = notice_prefix(notice_kind::row_move);
-    bool hides_row_history = has_erasures_;
+    bool hides_row_history = has_erasures_ && !add_staged_erasures(writes, batch);
     auto cursor = writes->cursor();
     for (cursor.seek({}); cursor.valid();) {
         if (is_stageable(cursor.key())) {

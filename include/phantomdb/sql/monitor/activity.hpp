@@ -11,6 +11,10 @@
 #include <string>
 #include <vector>
 
+namespace phantomdb::sql {
+class session_context;
+}  // namespace phantomdb::sql
+
 namespace phantomdb::sql::monitor {
 
 /// By `session_phase`.
