@@ -77,9 +77,10 @@ public:
         }
         draft_.reserve_for_change();
         dirty_ = true;
-        if (pages().prepare(path_.size())) at_end_ = false;
+        if (pages().prepare(path_.size())) path_end_ = path_end::unknown;
         if (value.size() <= Pages::inline_value_bytes) {
-            if (at_end_ && append(key, lsn, static_cast<std::uint32_t>(value.size()), value)) return;
+            if (path_end_ == path_end::last_leaf && append(key, lsn, static_cast<std::uint32_t>(value.size()), value))
+                return;
             put_payload(key, lsn, static_cast<std::uint32_t>(value.size()), value);
             return;
         }
@@ -96,17 +97,22 @@ public:
 
     /// Removes `key` from the version being built; nothing happens where it is absent. O(log n).
     void erase(std::string_view key) {
-        if (!get(key)) return;
+        // The next key of a batch is often in the same leaf.
+        tree_node::found place{};
+        if (path_end_ == path_end::leaf_of_last_erase) place = path_.back().at->lower_bound(key);
+        if (!place.exact && !get(key)) return;
         draft_.reserve_for_change();
         dirty_ = true;
-        pages().prepare(path_.size());
-        tree_node* const leaf = descend(key);
-        unsigned const i = leaf->lower_bound(key).index;
+        path_end_ = path_end::unknown;
+        if (pages().prepare(path_.size()) || !place.exact) place = descend(key)->lower_bound(key);
+        tree_node* const leaf = path_.back().at;
+        unsigned const i = place.index;
         draft_.give_up_value(*leaf, i);
         leaf->erase(i);
         --draft_.keys;
         path_.add_keys(-1);
-        shrink();
+        if (leaf->count > 0 && leaf->used() >= Pages::node_bytes / 4) path_end_ = path_end::leaf_of_last_erase;
+        else shrink();
     }
 
     /// Removes the keys in [from, to) from the version being built; empty `to`: to the end. Subtrees within the span go as
@@ -121,7 +127,7 @@ public:
         // Where what was born is found by walking through the tree, nothing in it may have been given up when memory runs out.
         if (!pages().knows_born()) reserve_retired(draft_.count_pieces(draft_.root, from, to));
         dirty_ = true;
-        at_end_ = false;
+        path_end_ = path_end::unknown;
         draft_.forget_span(from, to);
         pages().prepare(2 * path_.size());
         tree_node* const root = draft_.own(draft_.root);
@@ -161,7 +167,7 @@ public:
     void publish(lsn_type lsn) {
         draft_.publish(lsn);
         dirty_ = false;
-        at_end_ = false;
+        path_end_ = path_end::unknown;
         reclaim();
     }
 
@@ -176,7 +182,7 @@ public:
     void restore(snapshot_type const& earlier) {
         draft_.go_back(earlier);
         dirty_ = true;
-        at_end_ = false;
+        path_end_ = path_end::unknown;
     }
 
     /// Undoes what was changed since the last publication. For trees in memory, and pages that know what was born.
@@ -210,7 +216,7 @@ private:
     /// Makes `path_` the way to where `key` belongs, and its nodes ones that may be changed. The leaf.
     tree_node* descend(std::string_view key) {
         path_.clear();
-        at_end_ = false;
+        path_end_ = path_end::unknown;
         tree_node* at = draft_.own(draft_.root);
         while (at->level > 0) {
             unsigned const i = at->child_index(key);
@@ -268,7 +274,7 @@ private:
         leaf->insert(place.index, key, lsn, length, payload);
         ++draft_.keys;
         path_.add_keys(1, flag);
-        at_end_ = place.index + 1u == leaf->count && path_.leads_to_last();
+        path_end_ = place.index + 1u == leaf->count && path_.leads_to_last() ? path_end::last_leaf : path_end::unknown;
         return true;
     }
 
@@ -451,7 +457,8 @@ private:
 
     tree_draft<Pages> draft_;  // the version being built
     bool dirty_ = false;
-    bool at_end_ = false;  // `path_` leads to the last leaf, and the draft owns it
+    /// Unless it is `unknown`, the draft owns the leaf that `path_` leads to.
+    enum class path_end : std::uint8_t { unknown, last_leaf, leaf_of_last_erase } path_end_ = path_end::unknown;
     tree_path path_;
 };
 
