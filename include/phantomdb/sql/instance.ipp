@@ -57,6 +57,7 @@ mvcc::store_tuning tuning_of(configuration const& settings) {
     std::uint64_t const limit = memory_limit(settings);
     mvcc::store_tuning made;
     made.store.cache_bytes = std::min(bytes("shared_buffers", 8 << 10), limit / 2);
+    made.store.side_cache_bytes = (limit - made.store.cache_bytes) / 8;
     made.store.write_buffer_bytes = std::min(bytes("phantomdb.lsm_write_buffer", 1 << 10), limit / 16);
     made.store.background_bytes_per_second = bytes("phantomdb.background_write_rate", 1 << 10);
     made.store.sync = settings.value("fsync") == "on";
@@ -87,7 +88,9 @@ mvcc::shard_options shard_options_of(mvcc::store_tuning const& tuning, mvcc::bac
 void limit_memory(configuration const& settings, mvcc::local_shard& shard) {
     std::uint64_t const limit = memory_limit(settings);
     env::memory_gauge::set_limit(static_cast<std::int64_t>(limit));
-    storage::memory_budget::set_bytes((limit - tuning_of(settings).store.cache_bytes) / 4 * 3);
+    std::uint64_t const program_bytes =
+        std::min(limit / 8, std::uint64_t{16} << 20);  // Code and stacks are resident too.
+    storage::memory_budget::set_bytes((limit - tuning_of(settings).store.cache_bytes - program_bytes) / 4 * 3);
     if (storage::spill_account* const account = shard.spill_account())
         account->configure(settings.number("work_mem"), settings.number("phantomdb.operator_memory"),
                            settings.number("temp_file_limit"), -1);

@@ -28,6 +28,14 @@ struct store_options {
     /// Called before changes up to a position become durable in the store, which must not know more than its log: returns
     /// once the log has them, or throws. May be empty where the log is always ahead.
     std::function<void(lsn_type)> before_durable{};
+    /// In a hybrid store, it further limits the cache of the LSM store and that of hash indexes.
+    std::uint64_t side_cache_bytes = UINT64_MAX;
+
+    store_options of_side_engine() const {
+        store_options side = *this;
+        if (side_cache_bytes < cache_bytes) side.cache_bytes = side_cache_bytes;
+        return side;
+    }
 };
 
 /// Counted since the store was opened, but for what it is now.

@@ -48,8 +48,8 @@ public:
         requires std::constructible_from<Main, Environment&, std::string const&, store_options const&>
     hybrid_store(Environment& environment, std::string const& directory, store_options const& options)
         : main_(environment, env::join(directory, "btree"), options),
-          lsm_(std::make_unique<Lsm>(environment, env::join(directory, "lsm"), options)),
-          hash_(std::make_unique<Hash>(environment, env::join(directory, "hash"), options)),
+          lsm_(std::make_unique<Lsm>(environment, env::join(directory, "lsm"), options.of_side_engine())),
+          hash_(std::make_unique<Hash>(environment, env::join(directory, "hash"), options.of_side_engine())),
           lsm_had_(lsm_->applied()),
           hash_had_(hash_->applied()) {
         write_note_ = [&environment, directory](std::string const& bytes) {
