@@ -12,6 +12,7 @@
 #include <phantomdb/sql/routine/tsvector_trigger.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
+#include <phantomdb/storage/spill/record_buffer.hpp>
 #include <phantomdb/value/array.hpp>
 
 #include <boost/container/small_vector.hpp>
@@ -226,9 +227,16 @@ struct running_statement::queue {
     struct waiting {
         change* cause;
         schema::trigger_descriptor const* trigger;
-        std::size_t turn, end;
-        std::string_view before, after;  ///< stored rows, in `memory`
+        std::size_t turn, end, before_bytes;
     };
+
+    explicit queue(storage::spill_account* account) : events(account, 1) {}
+
+    /// An event is one record, followed by its stored rows.
+    void push(waiting const& event, std::string_view old_row = {}, std::string_view new_row = {}) {
+        record.assign(reinterpret_cast<char const*>(&event), sizeof event).append(old_row).append(new_row);
+        events.append(record);
+    }
 
     change* find(schema::table_layout const& layout, trigger_event event) {
         auto const known = std::ranges::find_if(changes, [&](change const& other) {
@@ -238,9 +246,9 @@ struct running_statement::queue {
     }
 
     std::deque<change> changes;
-    std::deque<waiting> events;
-    arena memory;
-    std::string before, after;
+    storage::record_buffer events;
+    std::size_t fired = 0;
+    std::string before, after, record;
     stored_firing firing;
 };
 
@@ -320,7 +328,7 @@ void running_statement::begin_rows(schema::table_layout const& layout, trigger_e
 void running_statement::begin_change(schema::table_layout const& layout, trigger_event event,
                                      std::vector<std::int16_t> const& assigned, bool inherited) {
     if (layout.table->triggers.empty()) return;
-    if (!queue_) queue_ = std::make_unique<queue>();
+    if (!queue_) queue_ = std::make_unique<queue>(session_.facts.spill);
     queue::change* known = queue_->find(layout, event);
     if (known == nullptr)
         known = &queue_->changes.emplace_back(queue::change{layout.table->is_partitioned()
@@ -375,7 +383,7 @@ void running_statement::end_rows(schema::table_layout const& layout, trigger_eve
     for (auto const* const trigger : known.triggers) {
         if (!trigger->before && !trigger->each_row &&
             trigger_firing{session_, *layout.table, *trigger, event}.is_wanted())
-            queue_->events.push_back({&known, trigger, turn, known.ends, {}, {}});
+            queue_->push({&known, trigger, turn, known.ends, 0});
     }
 }
 
@@ -420,18 +428,21 @@ void running_statement::after_row(schema::table_layout const& layout, schema::ro
         if (waits_for_commit(session_, layout.table->id, *trigger))
             session_.routines.deferred.push_back({known.layout, trigger, known.event, queue_->before, queue_->after,
                                                   ++session_.routines.trigger_clock, 0});
-        else
-            queue_->events.push_back(
-                {&known, trigger, turn, 0, queue_->memory.copy(queue_->before), queue_->memory.copy(queue_->after)});
+        else queue_->push({&known, trigger, turn, 0, queue_->before.size()}, queue_->before, queue_->after);
     }
 }
 
 void running_statement::fire(std::size_t turn) {
-    while (queue_ && !queue_->events.empty() && queue_->events.front().turn <= turn) {
-        queue::waiting const next = queue_->events.front();
-        queue_->events.pop_front();
+    for (std::string rows; queue_ && queue_->fired < queue_->events.size();) {
+        std::string_view const record = queue_->events.at(queue_->fired);
+        queue::waiting next{};
+        std::memcpy(&next, record.data(), sizeof next);
+        if (next.turn > turn) return;
+        ++queue_->fired;
+        std::string_view const both = rows.assign(record.substr(sizeof next));
         if (next.trigger->each_row || next.end == next.cause->ends)
-            queue_->firing.run(session_, *next.cause->layout, *next.trigger, next.cause->event, next.before, next.after,
+            queue_->firing.run(session_, *next.cause->layout, *next.trigger, next.cause->event,
+                               both.substr(0, next.before_bytes), both.substr(next.before_bytes),
                                &next.cause->transitions);
     }
 }
