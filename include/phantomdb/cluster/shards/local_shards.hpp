@@ -98,7 +98,7 @@ public:
         auto const check = [&](std::string_view key, std::string_view) {
             placed_shard const* const shard = known->span_of(key).shard;
             if (shard != nullptr && shard->is_lost()) throw lost_shard_error(shard->number);
-            if (shard == nullptr || awaited == raft::nobody) return;
+            if (storage::object_of(key) < schema::first_user_id || awaited == raft::nobody) return;
             std::string const node = std::to_string(number_of(awaited));
             throw error(errc::disk_full, "the log is full of commits that node " + node + " has not applied")
                 .with_detail("It has the only copy of a shard.")
