@@ -59,3 +59,22 @@ commit;
 -- on a
 delete from child where current of c returning *;
 commit;
+
+-- A table lock that is taken after the snapshot does not hide a concurrent update.
+-- on a
+create table counter (id int primary key, n int);
+insert into counter values (1, 0), (2, 0);
+begin isolation level repeatable read;
+select 1;
+-- on b
+update counter set n = 1 where id = 1;
+-- on a
+lock table counter;
+update counter set n = n + 10 where id = 2;
+savepoint s;
+update counter set n = n + 10 where id = 1;
+rollback to s;
+delete from counter;
+rollback to s;
+commit;
+select * from counter order by id;
