@@ -5,11 +5,34 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/modifier.hpp>
 
 namespace phantomdb::exec {
+
+namespace {
+
+/// A writer does not lock the other table of a foreign key, so an index of that table can be dropped or rebuilt
+/// meanwhile. Returns the table's newest layout if `index` is gone, and otherwise null. The state that is read must be older.
+std::shared_ptr<schema::table_layout const> layout_after_losing(writer_surroundings const& with,
+                                                                schema::table_descriptor const& table,
+                                                                schema::object_id index) {
+    auto const header = with.transaction.latest(schema::record_key(schema::record_kind::header, 0));
+    if (!header || codec::unpack<schema::catalog_header>(*header).version == with.catalog.version()) return nullptr;
+    std::string const key = schema::record_key(schema::record_kind::table, table.id);
+    auto const record = with.transaction.has_written(key) ? std::nullopt : with.transaction.latest(key);
+    if (!record) return nullptr;
+    auto newest = std::make_shared<schema::table_descriptor const>(codec::unpack<schema::table_descriptor>(*record));
+    if (std::ranges::count(newest->indexes, index, &schema::index_descriptor::id) != 0) return nullptr;
+    auto const type = &schema::column_descriptor::type;
+    if (!std::ranges::equal(table.columns, newest->columns, {}, type, type))
+        throw error(errc::serialization_failure, "could not serialize access due to concurrent schema changes");
+    return std::make_shared<schema::table_layout const>(std::move(newest));
+}
+
+}  // namespace
 
 bool table_writer::has_target(schema::table_layout const& layout, schema::foreign_key_descriptor const& key,
                               schema::row_reference row, mvcc::lock_wait wait) {
@@ -27,17 +50,34 @@ bool table_writer::has_target(schema::table_layout const& layout, schema::foreig
         if (!with_.transaction.lock(target.bytes, mvcc::lock_mode::key_share, wait)) return false;
         if (!is_there(target.bytes)) return false;
     } else {
-        auto rest = with_.transaction.latest(target.bytes);
+        auto const look_up = [&] {
+            for (;;) {
+                auto entry = with_.transaction.latest(target.bytes);
+                auto const newer =
+                    entry ? nullptr : layout_after_losing(with_, *parent->table, storage::object_of(target.bytes));
+                if (newer == nullptr) return entry;
+                auto const* const successor = schema::target_index(*newer->table, key);
+                if (successor == nullptr || successor->primary)
+                    throw error(errc::serialization_failure,
+                                "could not serialize access due to concurrent schema changes");
+                parent = newer;
+                target = key_of_target(*parent, key, layout, row);
+            }
+        };
+        auto const key_in = [&](std::string_view entry) {
+            auto const index =
+                std::ranges::find(parent->indexes, storage::object_of(target.bytes), &schema::table_layout::index::id);
+            return schema::row_key_in(*index, entry);
+        };
+        auto const rest = look_up();
         if (!rest) return false;
         std::string row_key;
         schema::append_id(row_key, parent->table->id);
-        auto const index =
-            std::ranges::find(parent->indexes, storage::object_of(target.bytes), &schema::table_layout::index::id);
-        row_key += schema::row_key_in(*index, *rest);
+        row_key += key_in(*rest);
         if (!with_.transaction.lock(row_key, mvcc::lock_mode::key_share, wait)) return false;
-        auto again = with_.transaction.latest(target.bytes);
+        auto const again = look_up();
         if (!again) return false;
-        if (schema::row_key_in(*index, *again) != schema::row_key_in(*index, *rest))
+        if (key_in(*again) != std::string_view(row_key).substr(schema::id_bytes))
             return has_target(layout, key, row, wait);
     }
     constexpr std::size_t most_remembered = 100'000;
@@ -168,6 +208,8 @@ std::vector<std::pair<std::string, std::string>> table_writer::referring(schema:
     }
     if (best && best->hashed) schema::insert_hash(from, schema::id_bytes);
     auto view = with_.transaction.latest_view();
+    if (auto const newer = through_index ? layout_after_losing(with_, *child.table, best->id) : nullptr)
+        return referring(*newer, key, parent, parent_row, most);
     auto scan = view.scan(from, codec::prefix_end(from));
     storage::slice entries[64];
     std::string expected, actual;
