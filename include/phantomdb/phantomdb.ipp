@@ -24,6 +24,7 @@
 #include <phantomdb/codec/document_key.ipp>
 #include <phantomdb/codec/numeric_key.ipp>
 #include <phantomdb/codec/record_key.ipp>
+#include <phantomdb/codec/split_row.ipp>
 #include <phantomdb/database/async_pool.ipp>
 #include <phantomdb/database/explain.ipp>
 #include <phantomdb/database/sql_rows.ipp>
@@ -140,6 +141,7 @@
 #include <phantomdb/mvcc/bulk_locks.ipp>
 #include <phantomdb/mvcc/local_shard.ipp>
 #include <phantomdb/mvcc/lock_table_bulk.ipp>
+#include <phantomdb/mvcc/row_joiner.ipp>
 #include <phantomdb/mvcc/staging/commit_writer.ipp>
 #include <phantomdb/mvcc/staging/merger.ipp>
 #include <phantomdb/mvcc/staging/overlay.ipp>
@@ -166,6 +168,7 @@
 #include <phantomdb/storage/spill/write_segment.ipp>
 #include <phantomdb/storage/write_tree.ipp>
 #include <phantomdb/table/constraints/check_queue.ipp>
+#include <phantomdb/table/constraints/constraint_checks.ipp>
 #include <phantomdb/table/constraints/deferrable_keys.ipp>
 #include <phantomdb/table/constraints/exclusion.ipp>
 #include <phantomdb/table/constraints/exclusion_locks.ipp>
@@ -184,6 +187,7 @@
 #include <phantomdb/table/index/path_method.ipp>
 #include <phantomdb/table/index/path_scan.ipp>
 #include <phantomdb/table/index/pattern_prefix.ipp>
+#include <phantomdb/table/large_values.ipp>
 #include <phantomdb/table/partition_writer.ipp>
 #include <phantomdb/table/partitions/partition_map.ipp>
 #include <phantomdb/table/partitions/partition_tree.ipp>

@@ -210,6 +210,7 @@
 #include <phantomdb/sql/define/policy.ipp>
 #include <phantomdb/sql/define/privileges.ipp>
 #include <phantomdb/sql/define/range_type.ipp>
+#include <phantomdb/sql/define/reindex.ipp>
 #include <phantomdb/sql/define/rename.ipp>
 #include <phantomdb/sql/define/replication.ipp>
 #include <phantomdb/sql/define/reservable.ipp>

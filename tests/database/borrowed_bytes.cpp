@@ -100,7 +100,8 @@ static_assert(pdb::storage::ordered_store<forgetful_store>);
 /// As `stored_reader` does it, over any store.
 class forgetful_reader {
 public:
-    forgetful_reader(pdb::schema::table_layout const& layout, pdb::plan::access access, int index, bool reverse)
+    forgetful_reader(pdb::schema::table_layout const& layout, pdb::plan::access access, int index, bool reverse,
+                     pdb::codec::wanted_values)
         : in_key_order_(!reverse && (access == pdb::plan::access::full || access == pdb::plan::access::primary_range)),
           reader_(layout, access, index, reverse),
           access_(access),

@@ -18,7 +18,7 @@ class IndexBuilds(stage.Stage):
         with stage.Client(self.server) as writer, stage.Client(self.server) as builder:
             writer("begin; update t set k = k - 1000000, tags = tags || 99 where id = 1")
             builder.send(index)
-            self.eventually(self.server, BUILDING, ["CREATE INDEX CONCURRENTLY"])
+            self.eventually(self.server, BUILDING, [("REINDEX" if "reindex" in index else "CREATE INDEX") + " CONCURRENTLY"])
             self.sql(self.server, changes)
             writer("commit")
             answer = builder.receive()
@@ -39,6 +39,34 @@ class IndexBuilds(stage.Stage):
                 with self.subTest(rows=rows, index=index):
                     self.assertEqual(self.build_beside(f"create {index}", changes), [])
                     self.sql(self.server, "drop index i")
+
+    def test_writers_continue_during_reindex(self):
+        definitions = "select pg_get_indexdef(indexrelid), indisvalid, obj_description(indexrelid) from pg_index order by 1"
+        for rows in (3000, 101_000):
+            self.load(rows)
+            self.sql(self.server, "alter table t add unique (k); create index i on t using gin (tags); comment on index i is 'kept'")
+            self.sql(self.server, "create table p (k int references t (k), unique (k)) partition by list (k); create table p0 partition of p default")
+            before = self.sql(self.server, definitions)
+            for n, target in enumerate(("index concurrently i", "table concurrently t", "schema concurrently public"), 2):
+                changes = f"update t set k = {n}, tags = '{{8}}' where id = {n}; insert into p values ({n})"
+                self.assertEqual(self.build_beside(f"reindex {target}", changes), [])
+            self.assertEqual(self.sql(self.server, f"reindex index concurrently p_k_key; {definitions}"), before)
+            self.refused(self.server, "insert into p values (4)", "23505")
+            self.refused(self.server, "insert into p values (5)", "23503")
+
+    def test_foreign_keys_outlast_their_indexes(self):
+        self.load(10)
+        self.sql(self.server, "create unique index u on t (k); create table c (k int references t (k)); create index i on c (k)")
+        for ddl, statement, answer in (
+            ("reindex index concurrently u", "insert into c values (-1)", []),
+            ("reindex index concurrently u", "insert into c values (1)", ["23503"]),
+            ("reindex index concurrently i", "delete from t where id = 1", ["23503"]),
+            ("drop index i", "delete from t where id = 1", ["23503"]),
+        ):
+            with self.subTest(ddl=ddl), stage.Client(self.server) as client:
+                client("begin isolation level repeatable read; select 1")
+                self.sql(self.server, ddl)
+                self.assertEqual(client(f"{statement}; commit"), answer)
 
     def test_progress_is_shown_with_the_privilege(self):
         self.load(3000)

@@ -82,6 +82,36 @@ class Transactions(stage.Stage):
             self.assertEqual(large(f"{ROUND} where id = 4001; rollback to s; commit"), ["40P01"])
             self.assertEqual(small.receive(), ["1"])
 
+    def test_triggers_and_deferred_checks_spill(self):
+        server = self.start("server")
+        self.sql(server, f"""{TABLE};
+            create table child (id int constraint c references t initially deferred);
+            create function count_up() returns trigger language plpgsql as 'begin update t set own = own + 1 where id = new.id; return null; end';
+            create trigger a after insert on child for each row execute function count_up()""")
+        with stage.Client(server) as client:
+            fill = f"{SMALL}; begin; insert into child select generate_series(1, {ROWS + 1})"
+            mend = f"delete from child where id > {ROWS}"
+            self.assertEqual(client(f"{fill}; savepoint s; {mend}; set constraints c immediate; rollback to s; commit"), ["23503"])
+            failing = "savepoint s; set local temp_file_limit = 0; insert into child select id from t; rollback to s"
+            self.assertEqual(client(f"{fill}; {failing}; {mend}; commit; select min(own), max(own) from t"), ["53400", "1|1"])
+
+    def test_a_new_table_is_filled_ahead_of_its_commit(self):
+        server, preparing = self.start("server"), self.start("preparing", "--set", "max_prepared_transactions=1")
+        intact = "select count(*) from (select *, row_number() over () n from c) s where n = g and v = repeat('x', g % 2200)"
+        gone = "select * from phantomdb_check(); select to_regclass('c') is null"
+        for engine in "btree", "lsm":
+            create = f"create table c using {engine} as select g, repeat('x', g % 2200) v from generate_series(1, 9000) g"
+            with stage.Client(server) as client:
+                self.assertEqual(client(f"{create} where 1 / (g - 8900) < 2; {gone}"), ["22012", "t"])
+                self.assertEqual(client(f"begin; {create}; truncate c; commit; {intact}; drop table c"), ["0"])
+                self.assertEqual(client(f"begin; {create}; drop table c; commit; {gone}"), ["t"])
+                self.assertEqual(client(f"begin; {create}; {intact}"), ["9000"])
+                stage.crash(server)
+            self.assertEqual(self.sql(server, f"{gone}; begin; {create}; delete from c where g > 8000; commit"), ["t"])
+            stage.crash(server)
+            self.assertEqual(self.sql(server, f"{intact}; drop table c; {gone}"), ["8000", "t"])
+        self.assertEqual(self.sql(preparing, f"begin; {create}; prepare transaction 'p'; commit prepared 'p'; {intact}"), ["9000"])
+
     def test_kills(self):
         server = self.start("server")
         self.sql(server, TABLE)
@@ -101,6 +131,8 @@ class Transactions(stage.Stage):
         for node in followers:
             self.eventually(node, "show phantomdb.on_follower", ["serve"])
         self.race(followers[0], leader, followers[1])
+        self.sql(followers[0], "create table wide as select id, repeat(pad, 50) from t")
+        self.assertEqual(self.sql(leader, "select count(distinct id) from wide"), [str(ROWS)])
         last = self.kill_during_rounds(leader, 1)
         leader.launch()
         leader.wait_until_ready()

@@ -165,7 +165,7 @@ class Backups(unittest.TestCase):
         self.server.wait(lambda: "task=archive" in self.server.log())
         state = sql(self.server, STATE)
         sql(self.server, "insert into t (v) values ('to be damaged')")
-        sql(self.server, "insert into large select repeat(repeat('x', 1000), 17000); update t set v = '' where id = 1")
+        sql(self.server, "insert into large select repeat('x', 2000) from generate_series(1, 8500); update t set v = '' where id = 1")
         with min((self.folder / "live/data/log").glob("log-*")).open("r+b") as segment:
             segment.seek(segment.read().index(b"to be damaged"))
             segment.write(b"?")

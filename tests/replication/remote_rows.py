@@ -28,6 +28,21 @@ class RemoteRows(Stage):
     def move(self, shard, to):
         self.eventually(to, self.begin_move(shard, to), ["t"])
 
+    def test_large_values_lie_beside_their_rows(self):
+        leader, follower, holder = self.found(1)
+        self.move(1, leader)
+        self.move(1, follower)
+        self.sql(leader, "create table t (id int primary key, n int, v text)")
+        self.sql(leader, "insert into t select g, 0, repeat(md5(g::text), 500) from generate_series(1, 20) g")
+        [shard] = self.sql(leader, "select phantom.split('t', 11)")
+        self.move(shard, holder)
+        intact = "select count(*) from t where v = repeat(md5(id::text), 500)"
+        for count, node in enumerate(self.nodes, 1):
+            changes = f"update t set n = n + 1; delete from t where id in ({count}, {count + 10})"
+            self.assertEqual(self.sql(node, f"{changes}; {intact}; select * from phantomdb_check()"), [str(20 - 2 * count)])
+        kill(holder)
+        self.assertEqual(self.sql(leader, f"{intact} and id < 11"), ["7"])
+
     def test_copy_cannot_hide_a_row_of_its_snapshot(self):
         leader, follower, holder = self.found(1)
         self.move(1, holder)
@@ -134,13 +149,15 @@ class RemoteRows(Stage):
         leader, _, holder = self.found(1, "--set", "max_wal_size=2MB", "--set", "wal_keep_size=1MB")
         self.move(1, leader)  # a shard that was never moved is not pinned, and the balancer could move it after the split
         self.move(1, holder)
+        self.sql(leader, "create table common (a int primary key) with (place = 'everywhere')")
         self.sql(leader, "create table t (a int primary key); insert into t values (1); create table near (v text)")
         [shard] = self.sql(leader, "select phantom.split('near')")
         self.move(shard, leader)
         kill(holder)
         deadline = time.monotonic() + 60
-        while "53100: the log is full" not in psql(leader, "insert into near values (repeat('x', 2000000))").stderr:
+        while "53100: the log is full" not in psql(leader, "insert into near select repeat('x', 2000) from generate_series(1, 1000)").stderr:
             self.assertLess(time.monotonic(), deadline)
+        self.refused(leader, "insert into common values (1)", "53100")
         (holder.folder / "data").rename(holder.folder / "unmounted")
         holder.launch()
         holder.wait(lambda: "has the only copy of a shard" in holder.log())

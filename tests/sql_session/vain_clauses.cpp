@@ -40,7 +40,6 @@ TEST_CASE("a clause without an effect answers with a warning") {
              {"alter table t replica identity full", "REPLICA IDENTITY has no effect"},
              {"create sequence many cache 20", "CACHE has no effect"},
              {"create index on t using brin (b)", "an index using brin speeds nothing up: only its definition is kept"},
-             {"reindex table concurrently t", "CONCURRENTLY is accepted, but writes to the table still block"},
              {"create type n as range (subtype = float8, subtype_diff = float8mi)", "subtype_diff has no effect"},
              {"explain verbose select 1", "EXPLAIN option VERBOSE has no effect"},
              {"create database c lc_ctype 'tr_TR.UTF-8'",

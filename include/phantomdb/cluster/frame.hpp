@@ -165,7 +165,7 @@ enum class frame_kind : std::uint8_t {
 inline constexpr unsigned frame_format = 1;
 inline constexpr std::size_t frame_head_bytes = 12;
 /// A release also raises the version if older nodes cannot read its catalog records, because DDL is refused while a
-/// node of an older protocol is connected. Version 4 has search indexes, and no new messages.
+/// node of an older protocol is connected. Version 4 has search indexes, staged commits and split rows.
 inline constexpr std::uint32_t protocol_version = 4, oldest_protocol_version = 1;
 inline constexpr std::uint32_t first_protocol_with_calls = 3;
 

@@ -53,12 +53,16 @@ inline std::string engine_record_value(engine kept_by) { return {static_cast<cha
 inline std::string engine_wish_value(engine wanted) { return {static_cast<char>(wanted), '\xfe'}; }
 inline bool is_engine_wish(std::string_view value) { return value.size() == 2 && value[1] == '\xfe'; }
 
+/// A store with split rows (split_row.hpp) has this record. Older versions take it for the record of an unknown engine,
+/// and so refuse the store instead of misreading the rows.
+inline constexpr std::string_view split_rows_key{"\0\0\0\4\x80\0\0\0", 8}, split_rows_value = "\x80";
+
 /// The object whose record has this key; nothing if it is no engine record's.
 inline std::optional<std::uint32_t> object_of_engine_record(std::string_view key) {
     if (key.size() != engine_record_key_bytes) return std::nullopt;
     std::uint32_t ids[2] = {};
     for (std::size_t i = 0; i < key.size(); ++i) ids[i / 4] = ids[i / 4] << 8 | static_cast<unsigned char>(key[i]);
-    if (ids[0] != engine_records_id) return std::nullopt;
+    if (ids[0] != engine_records_id || key == split_rows_key) return std::nullopt;
     return ids[1];
 }
 

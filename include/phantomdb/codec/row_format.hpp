@@ -248,6 +248,9 @@ public:
     nullable_datum read(std::string_view row, std::size_t column, nullable_datum missing = {}) const {
         std::size_t const columns = column_count(row);
         if (column >= columns) return missing;
+        // A view leaves a split row (split_row.hpp) as it is stored only if it cannot restore it.
+        if (columns == UINT16_MAX) [[unlikely]]
+            raise(errc::data_corrupted, "a large value of a row is missing or damaged");
         if (detail::null_bit(row.data(), column)) return {};
         column_place const& place = places_[column];
         return detail::with_lane(detail::lane_of(place.type), [&]<detail::lane L>() -> nullable_datum {

@@ -459,12 +459,12 @@ private:
 
     /// Shows every entry whose key begins with an id, as it is in the store now.
     template <class Visit>
-    void each_entry(schema::object_id id, Visit visit) {
+    void each_entry(schema::object_id id, Visit visit, codec::wanted_values wanted = {}) {
         std::string from, to;
         schema::append_id(from, id);
         schema::append_id(to, id + 1);
         auto view = transaction_.view();
-        auto scan = view.scan(from, to);
+        auto scan = view.scan(from, to, wanted);
         storage::slice entries[256];
         while (std::size_t n = scan.next_chunk(entries)) {
             for (std::size_t i = 0; i < n; ++i) visit(entries[i].key, entries[i].value);
@@ -474,7 +474,9 @@ private:
     /// Takes what has another engine now there: all its keys are written again, which moves them (codec/engine.hpp, rule 3).
     void move() {
         for (schema::object_id id : moved_) {
-            each_entry(id, [&](std::string_view key, std::string_view bytes) { transaction_.put(key, bytes); });
+            each_entry(
+                id, [&](std::string_view key, std::string_view bytes) { transaction_.put(key, bytes); },
+                codec::wanted_values::raw());
         }
         for (schema::object_id id : emptied_) {
             each_entry(id, [&](std::string_view key, std::string_view) { transaction_.erase(key); });

@@ -436,7 +436,7 @@ void untyped_work::commit() {
     parts().refuse_step();
     engine_->require_open();
     engine_->refuse_running_statement();
-    if (auto const& checks = engine_->context.checks; checks && !checks->waiting.empty()) {
+    if (auto const& checks = engine_->context.checks; checks && checks->has_waiting()) {
         try {
             detail::catch_up_with_leader(engine_->from->parts());  // Deferred foreign keys need the newest parents.
         } catch (...) {

@@ -45,7 +45,7 @@ void untyped_work::engine::commit() {
     try {
         if (ending_services) ending_services->record_outcome();
         if (companion) return with_companion([&] { companion->commit(); });
-        if (context.checks && !context.checks->waiting.empty()) exec::table_writer(writing()).run_deferred();
+        if (context.checks && context.checks->has_waiting()) exec::table_writer(writing()).run_deferred();
         context.commit();
     } catch (...) {
         context.rollback();
@@ -173,7 +173,8 @@ exec::writer_surroundings untyped_work::engine::writing(exec::trigger_events* tr
         parts.numbers,
         context.ensure_checks(),
         parts.settings,
-        context.exclusive.empty() ? nullptr : &context.exclusive,
+        context.exclusive.empty() || transaction.level() != mvcc::isolation::read_committed ? nullptr
+                                                                                            : &context.exclusive,
         [this](schema::table_descriptor const& table, std::size_t column) { return default_of(table, column); },
         nullptr,
         [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,

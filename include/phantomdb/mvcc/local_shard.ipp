@@ -28,6 +28,8 @@ static_assert(requires(storage::database_snapshot const& snapshot, storage::data
     cursor.next_run(key);
 });
 
+template class stored_scan<storage::database_store, true>;
+template class stored_scan<storage::database_store, false>;
 template class view_scan<storage::database_store, true>;
 template class view_scan<storage::database_store, false>;
 template class read_view<storage::database_store>;

@@ -9,6 +9,8 @@ namespace phantomdb::mvcc {
 
 using local_transaction = transaction<storage::database_store>;
 
+extern template class stored_scan<storage::database_store, true>;
+extern template class stored_scan<storage::database_store, false>;
 extern template class view_scan<storage::database_store, true>;
 extern template class view_scan<storage::database_store, false>;
 extern template class read_view<storage::database_store>;

@@ -124,6 +124,9 @@ public:
         return options_.spill != nullptr ? options_.spill : host_->spill_account();
     }
 
+    /// Returns false in memory, and while a node of an older version is connected.
+    bool can_store_large_data() const { return host_->can_stage(); }
+
     // ---- reading ----
 
     /// What is seen now: the snapshot and the own writes so far.
@@ -142,6 +145,13 @@ public:
     /// The value under `key`; borrowed until the next `put`, `erase`, `refresh_snapshot` or end.
     found_value get(std::string_view key) const {
         if (reads_ != nullptr) reads_->add_key(key);
+        found_value found = get_stored(key);
+        if (found.looks_split()) [[unlikely]]
+            join(snapshot_, key, found);
+        return found;
+    }
+    /// Does the same without restoring a split row, and SERIALIZABLE does not track it.
+    [[gnu::always_inline]] found_value get_stored(std::string_view key) const {
         if (writes_ != nullptr) {
             if (auto mine = writes_->tree.get(key)) {
                 if (!shows_value(mine->lsn, snapshot_, key)) return {};
@@ -156,10 +166,11 @@ public:
         if (reads_ != nullptr) reads_->add_key(key);
     }
     /// The newest committed value under `key`, or the own one.
-    std::optional<std::string> latest(std::string_view key) const {
+    std::optional<std::string> latest(std::string_view key, bool is_raw = false) const {
         if (writes_ != nullptr) {  // without a view of the own writes: making one would have the next write copy pages
             if (auto const mine = writes_->tree.get(key)) {
                 if (mine->lsn == erased_mark) return std::nullopt;
+                if (codec::looks_split(mine->value) && !is_raw) return joined(host_->newest(), key, *mine);
                 return std::string(mine->value);
             }
             if (writes_->hides(key)) return std::nullopt;
@@ -167,6 +178,7 @@ public:
         auto const newest = host_->newest();
         if (defers_read(newest, key)) return std::nullopt;
         auto const found = newest.get(key);
+        if (found && codec::looks_split(found->value) && !is_raw) return joined(newest, key, *found);
         return found ? std::optional<std::string>(found->value) : std::nullopt;
     }
     /// Whether the newest committed state has `key`, whatever this transaction has written.
@@ -493,6 +505,17 @@ private:
         if constexpr (requires { snapshot.routed(); }) return snapshot.routed();
         else return nullptr;
     }
+    [[gnu::noinline]] void join(typename Store::snapshot_type const& base, std::string_view key,
+                                found_value& found) const {
+        view_type(base, own_writes(writes_), nullptr).join(key, found, {});
+    }
+    [[gnu::noinline]] std::string joined(typename Store::snapshot_type const& base, std::string_view key,
+                                         storage::stored_value const& stored) const {
+        found_value found = std::optional(stored);
+        join(base, key, found);
+        return std::string(*found);
+    }
+
     bool defers_read(typename Store::snapshot_type const& newest, std::string_view key) const {
         return collector_ != nullptr && routed(newest) != nullptr && !routed(newest)->is_at_hand(key) &&
                collector_->defer_read(key);

@@ -126,6 +126,8 @@ struct table_layout {
     std::vector<key_part> row_key;   ///< empty: rows are numbered
     row_order order;                 ///< for who reads rows by columns in another order
     bool in_partition_tree = false;  ///< The table is partitioned, or a partition.
+    std::vector<std::uint16_t> variable_columns;
+    bool has_dropped_variable = false;
 
     explicit table_layout(std::shared_ptr<table_descriptor const> described);
 

@@ -10,6 +10,11 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
     std::vector<type_id> types;
     for (auto const& column : table->columns) types.push_back(column.type.id);
     rows = codec::make_row_layout(types);
+    for (std::size_t column = 0; column < rows.size(); ++column) {
+        if (rows.place(column).width != 0) continue;
+        variable_columns.push_back(static_cast<std::uint16_t>(column));
+        has_dropped_variable |= table->columns[column].dropped;
+    }
     for (auto const& one : table->indexes) {
         std::vector<key_path> paths = paths_of(one);
         index_kind const kind = one.is_search() ? index_kind::search

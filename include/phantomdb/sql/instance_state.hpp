@@ -55,6 +55,7 @@ struct maintenance_work {
         vacuum_full,
         create_index,
         create_index_concurrently,
+        reindex_concurrently,
         rewrite,
         copy_from,
         copy_to

@@ -10,6 +10,7 @@
 /// 4. Sequences must have a state. One that will give numbers its column has already is worth a remark: users may want it so.
 #pragma once
 
+#include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/schema/catalog.hpp>
@@ -80,6 +81,7 @@ public:
         std::string const object = "table " + name_of(table);
         bool readable = false;
         guarded(object, [&] { readable = check_rows(*of); });
+        if (readable) guarded(object, [&] { check_chunks(table.id); });
         if (readable && report_.rules) {
             guarded(object,
                     [&] { report_.rules(table, [&](std::string problem) { found_in(object, std::move(problem)); }); });
@@ -119,14 +121,15 @@ public:
                                           mvcc::staged_commits_id};
         known.insert(schema::origins_and_epochs_id);
         for (auto const& [id, table] : catalog_.tables()) {
-            known.insert(id);
+            known.insert({id, id | codec::chunk_object_bit});
             for (auto const& index : table->indexes) {
                 if (!index.primary) known.insert(index.id);
             }
         }
         guarded("database", [&] {
             // A crash may have left some of them: opening the database erases their entries.
-            known.merge(unfinished_indexes(view_));
+            for (schema::object_id const id : unfinished_indexes(view_))
+                known.insert({id, id | codec::chunk_object_bit});
             std::string from;
             for (;;) {
                 auto scan = view_.scan(from, {});
@@ -153,6 +156,7 @@ public:
                                    storage::object_end(schema::engine_records_id));
             storage::slice record;
             while (scan.next(record)) {
+                if (record.key == codec::split_rows_key) continue;
                 auto const object = codec::object_of_engine_record(record.key);
                 if (!object) {
                     found("a record has a key that is none: " + hex(record.key));
@@ -260,6 +264,22 @@ private:
         }
         for (auto& index : indexes) guarded(index.object, [&] { check_entries(of, index, readable); });
         return readable;
+    }
+
+    /// Every chunk must belong to a large value of its row. Missing chunks make the row unreadable.
+    void check_chunks(schema::object_id table) {
+        schema::object_id const object = table | codec::chunk_object_bit;
+        auto scan = view_.scan(storage::object_prefix(object), storage::object_end(object));
+        for (storage::slice chunk; scan.next(chunk);) {
+            std::string const key = codec::row_key_of_chunk(chunk.key);
+            auto const stored = view_.get_stored(key);
+            auto const has_chunk = [&](codec::large_value const& one) {
+                return codec::chunk_key(key, one.column, 0) <= chunk.key &&
+                       chunk.key < codec::chunk_key(key, one.column, one.chunks());
+            };
+            if (!stored || std::ranges::none_of(codec::split_row::parse(*stored).values, has_chunk))
+                found("the part of a large value under " + hex(chunk.key) + " belongs to no row");
+        }
     }
 
     /// Notes what has to be looked up for a row; false where it cannot be read.

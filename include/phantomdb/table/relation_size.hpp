@@ -1,6 +1,7 @@
 /// @file Defines `stored_bytes`: how much room an object's keys and values take.
 #pragma once
 
+#include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
@@ -24,7 +25,7 @@ std::uint64_t stored_bytes(View const& view, schema::object_id object, std::uint
     } else {
         std::array<storage::slice, 256> entries;
         std::uint64_t seen = 0, bytes = 0;
-        auto scan = view.scan(from, to);
+        auto scan = view.scan(from, to, codec::wanted_values::raw());
         bool all = false;
         while (seen < most_looked_at) {
             std::size_t const n = scan.next_chunk(std::span<storage::slice>(entries));
@@ -41,6 +42,12 @@ std::uint64_t stored_bytes(View const& view, schema::object_id object, std::uint
                              : static_cast<std::uint64_t>(static_cast<double>(bytes) / static_cast<double>(seen) *
                                                           static_cast<double>(count));
     }
+}
+
+/// Returns the size of an index, or of a table with its large values.
+template <class View>
+std::uint64_t relation_bytes(View const& view, schema::object_id object) {
+    return stored_bytes(view, object) + stored_bytes(view, object | codec::chunk_object_bit, 256);
 }
 
 /// Blocks of postings differ too much in size for the first few to stand for the rest, so this reads many more.

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/mvcc/row_joiner.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
@@ -154,14 +155,14 @@ public:
 
     /// Calls `sink(rows)` until it answers stop; `rows` is a range of slices, borrowed until the next call.
     template <class View, class Sink>
-    flow_signal read(View const& view, scan_bounds const& bounds, Sink&& sink) {
+    flow_signal read(View const& view, scan_bounds const& bounds, Sink&& sink, codec::wanted_values wanted = {}) {
         key_span span = range_ == nullptr ? whole_table(*layout_) : make_key_span(*layout_, *range_, bounds);
         if (span.empty) return flow_signal::more;
         if (span.exact) {
             span.to = span.from;
             detail::to_prefix_end(span.to);
         }
-        auto scan = view.scan(span.from, span.to);
+        auto scan = view.scan(span.from, span.to, wanted);
         for (auto run = scan.next_run(); run.size() > 0; run = scan.next_run()) {
             if (sink(run) == flow_signal::stop) return flow_signal::stop;
         }
@@ -197,6 +198,8 @@ public:
     void read_from_entries(array_view<std::int32_t> columns) {
         decoder_ = std::make_unique<entry_decoder>(*layout_, *index_, columns);
     }
+    /// Other large values may then be `codec::unread_value`.
+    void read_only(codec::wanted_values wanted) { wanted_ = wanted; }
     bool fetches_rows() const { return is_through_index() && decoder_ == nullptr; }
     std::string_view row_key_in(std::string_view entry_value) const { return schema::row_key_in(*index_, entry_value); }
 
@@ -225,7 +228,7 @@ public:
         if (span.empty) return flow_signal::more;
         if (!through_index) {
             if (!span.exact) return walk(view, span, sink);
-            auto row = view.get(span.from);
+            auto row = view.get(span.from, wanted_);
             if (!row) return flow_signal::more;
             storage::slice const found{span.from, *row};
             return sink(std::span<storage::slice const>(&found, 1));
@@ -269,6 +272,7 @@ private:
             entries[0] = {span.from, *rest};
             return fetch(view, 1, sink);
         }
+        constexpr auto wanted = codec::wanted_values::raw();
         auto step = [&](auto scan) {
             for (std::size_t most = first_batch; std::size_t n = scan.next_chunk(std::span(entries).first(most));
                  most = std::min(most * 3, entry_batch)) {
@@ -276,7 +280,8 @@ private:
             }
             return flow_signal::more;
         };
-        return reverse_ ? step(view.scan_backward(span.from, span.to)) : step(view.scan(span.from, span.to));
+        return reverse_ ? step(view.scan_backward(span.from, span.to, wanted))
+                        : step(view.scan(span.from, span.to, wanted));
     }
 
     template <class View, class Sink>
@@ -285,6 +290,7 @@ private:
             if (slices_.size() < rows) slices_.resize(rows);
             return std::span(slices_).first(rows);
         };
+        codec::wanted_values const wanted = is_through_index() ? codec::wanted_values::raw() : wanted_;
         auto step = [&](auto scan) {
             for (std::size_t most = first_batch; std::size_t n = scan.next_chunk(room(most));
                  most = std::min(most * 3, batch)) {
@@ -293,7 +299,8 @@ private:
             }
             return flow_signal::more;
         };
-        return reverse_ ? step(view.scan_backward(span.from, span.to)) : step(view.scan(span.from, span.to));
+        return reverse_ ? step(view.scan_backward(span.from, span.to, wanted))
+                        : step(view.scan(span.from, span.to, wanted));
     }
 
     static constexpr std::size_t first_batch =
@@ -317,21 +324,31 @@ private:
             key.append(row_key_in(index_buffers_->entries[i].value));
             keys[i] = key;
         }
-        view.get_many(std::span(keys).first(count), std::span(rows).first(count));
-        for (std::size_t i = 0; i < count; ++i) {
+        view.get_many(std::span(keys).first(count), std::span(rows).first(count), codec::wanted_values::raw());
+        std::size_t first = 0;
+        for (std::size_t i = 0, joined_bytes = 0; i < count; ++i) {
             if (!rows[i]) {
                 throw error(errc::index_corrupted,
                             "index entry without a row in table \"" + layout_->table->name + "\"")
                     .with_hint("Rebuild the index: drop it and create it again.");
             }
+            if (codec::looks_split(rows[i]->value)) [[unlikely]] {
+                view.join(keys[i], *rows[i], wanted_);
+                joined_bytes += rows[i]->value.size();
+            }
             slices[i] = {keys[i], rows[i]->value};
+            if (i + 1 < count && joined_bytes < mvcc::most_joined_bytes) continue;
+            if (sink(std::span<storage::slice const>(&slices[first], i + 1 - first)) == flow_signal::stop)
+                return flow_signal::stop;
+            for (joined_bytes = 0; i + 1 < count && first <= i; ++first) rows[first].reset();
         }
-        return sink(std::span<storage::slice const>(slices.data(), count));
+        return flow_signal::more;
     }
 
     schema::table_layout const* layout_;
     plan::access access_;
     bool reverse_, skips_nulls_;
+    codec::wanted_values wanted_;
     schema::table_layout::index const* index_;
     std::vector<storage::slice> slices_;
     std::unique_ptr<index_buffers> index_buffers_;  // made when first needed

@@ -20,12 +20,14 @@
 #include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
 #include <phantomdb/table/index/index_method.hpp>
+#include <phantomdb/table/large_values.hpp>
 #include <phantomdb/table/partition_writer.hpp>
 #include <phantomdb/table/relation_usage.hpp>
 #include <phantomdb/table/remote_counters.hpp>
 #include <phantomdb/table/request_meter.hpp>
 #include <phantomdb/table/row_numbers.hpp>
 #include <phantomdb/table/trigger_events.hpp>
+#include <phantomdb/table/writer_surroundings.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -42,51 +44,6 @@
 #include <vector>
 
 namespace phantomdb::exec {
-
-struct partition_cache;
-
-/// Layouts of the tables of a catalog, made when first asked for and kept as long as the table is the same. Not thread-safe.
-class layout_cache {
-public:
-    std::shared_ptr<schema::table_layout const> of(std::shared_ptr<schema::table_descriptor const> const& table) {
-        auto& found = layouts_[table->id];
-        if (!found || found->table != table) found = std::make_shared<schema::table_layout const>(table);
-        return found;
-    }
-
-    index_rows indexed;
-    std::shared_ptr<partition_cache> partitions;  ///< See `partition_tree::of`.
-
-private:
-    std::map<schema::object_id, std::shared_ptr<schema::table_layout const>> layouts_;
-};
-
-/// What a writer works with; borrowed, and outlives it.
-struct writer_surroundings {
-    sql_transaction& transaction;
-    schema::catalog const& catalog;
-    layout_cache& layouts;
-    row_numbers& numbers;
-    constraint_checks& checks;
-    format_settings const& settings;
-    /// Tables nobody else can write now (made by this transaction, or locked whole): their rows need no locks.
-    std::set<schema::object_id> const* exclusive = nullptr;
-    /// The default of a column, for ON DELETE SET DEFAULT; may be empty (then 0A000).
-    std::function<value(schema::table_descriptor const&, std::size_t column)> default_of;
-    usage_counters* usage = nullptr;  ///< where changes are counted; null: nowhere
-    /// Computes generated columns and checks CHECK conditions (23514) of a row that the writer changes by itself; text it makes
-    /// goes to the arena. May be empty: then neither is done.
-    std::function<void(schema::table_layout const&, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
-                       arena&)>
-        apply_rules{};
-    /// The statement changes tables in several places: a row that one refers to may be removed by another one.
-    bool several_changes = false;
-    bool as_replica = false;  ///< `session_replication_role` is `replica`: foreign keys neither check nor act.
-    trigger_events* triggers = nullptr;  ///< null: tables with triggers are refused
-    /// Locks a table that a foreign key's action is about to write, and throws where its definition has changed. May be empty.
-    std::function<void(schema::table_descriptor const&)> lock_table{};
-    change_source const* source = nullptr;  ///< null: the changes are made here and now
-};
 
 /// Writes rows for one statement. Not thread-safe. Call `finish` at the end of the statement. When anything throws, the
 /// statement's writes must be undone (`transaction.rollback_to`).
@@ -115,7 +72,7 @@ public:
         row_bytes_.clear();
         layout.rows.encode(row_bytes_, row.values, row.nulls);
         if (layout.table->feed.is_on()) record(layout, {}, row_bytes_);
-        put(row_key_, row_bytes_);
+        put(row_key_, row_bytes_.size() > most_inline_value_bytes ? split(layout, row, nullptr) : row_bytes_);
         for (auto const& key : layout.table->foreign_keys)
             check_reference(layout, key, row, row_key_, with_.several_changes);
         if (with_.usage) ++counted(layout, meter).inserted;
@@ -170,7 +127,7 @@ public:
     std::string_view update_stored(schema::table_layout const& layout, std::string_view key,
                                    schema::row_reference before, schema::row_reference after, bool* is_outdated) {
         request_meter const meter;
-        refuse_nulls(layout, after);
+        refuse_nulls(layout, after, key);
         bool locks = !is_exclusive(layout);
         std::string const old_key(key);
         row_key_ = layout.is_numbered() ? old_key : schema::row_key(layout, after);
@@ -209,13 +166,14 @@ public:
         row_bytes_.clear();
         layout.rows.encode(row_bytes_, after.values, after.nulls);
         if (layout.table->feed.is_on()) record(layout, old_key, row_bytes_);
-        if (moves) with_.transaction.erase(old_key);
-        put(row_key_, row_bytes_);
+        if (moves) erase_row(layout, old_key, before);
+        bool const is_large = row_bytes_.size() > most_inline_value_bytes || may_be_split(layout, before);
+        put(row_key_, is_large ? split(layout, after, moves ? nullptr : &before) : row_bytes_);
         note_parent_change(layout, before, &after);  // its actions come first: they may change this very row
         for (auto const& reference : layout.table->foreign_keys) {
             if (!differs(layout, reference.columns, before, after)) {
                 // A check that waits for this row will not find it under its old key.
-                bool const may_wait = moves && ((reference.deferrable && !with_.checks.waiting.empty()) ||
+                bool const may_wait = moves && ((reference.deferrable && with_.checks.has_waiting()) ||
                                                 (with_.triggers && with_.triggers->is_nested()));
                 if (may_wait) check_reference(layout, reference, after, row_key_, true);
                 continue;
@@ -229,7 +187,7 @@ public:
         return row_key_;
     }
 
-    /// The row that was inserted or updated last, as it is stored; until the next call.
+    /// The row that was inserted or updated last, with all its values; until the next call.
     std::string_view written_row() const { return row_bytes_; }
 
     /// Removes the row under `key`. Locks it first: may throw statement_restart.
@@ -247,7 +205,7 @@ public:
             if (!layout.indexes[i].primary) remove_entry(layout, i, before, old_key, locks);
         }
         if (layout.table->feed.is_on()) record(layout, old_key, {});
-        with_.transaction.erase(old_key);
+        erase_row(layout, old_key, before);
         note_parent_change(layout, before, nullptr);
         if (with_.usage) ++counted(layout, meter).deleted;
         if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, nullptr, turn());
@@ -295,10 +253,8 @@ public:
 
     /// Runs the checks that waited for the commit. 23503.
     void run_deferred() {
-        while (!with_.checks.waiting.empty()) {
-            pending_check check = std::move(with_.checks.waiting.front());
-            with_.checks.waiting.pop_front();
-            run(check);
+        while (with_.checks.has_waiting()) {
+            run(with_.checks.pop());
             finish();
         }
     }
@@ -311,10 +267,10 @@ public:
     /// Runs the waiting checks that `is_due` selects. Throws `foreign_key_violation` or `unique_violation`.
     template <class Predicate>
     void run_early(Predicate const& is_due) {
-        for (pending_check const& check : with_.checks.take(is_due)) {
+        with_.checks.take(is_due, [&](pending_check const& check) {
             run(check);
             finish();
-        }
+        });
     }
 
     /// Checks that a row's foreign key has its target; for a constraint that is added to a table with rows.
@@ -377,11 +333,11 @@ private:
     }
 
     void enqueue(pending_check check, bool until_commit) {
-        if (until_commit) with_.checks.defer(std::move(check));
+        if (until_commit) with_.checks.defer(check, with_.transaction.spill_account());
         else now_.push(std::move(check), with_.transaction.spill_account());
     }
 
-    bool is_there(std::string_view key) const { return with_.transaction.latest(key).has_value(); }
+    bool is_there(std::string_view key) const { return with_.transaction.latest(key, true).has_value(); }
 
     /// Returns false if `row_key_` is taken. Even without row locks, the cursors of other sessions need the notices.
     /// TRUNCATE and table rewrites leave one notice for the whole table instead of one for each new row.
@@ -402,13 +358,32 @@ private:
         else with_.transaction.put(key, bytes);
     }
 
-    void refuse_nulls(schema::table_layout const& layout, schema::row_reference row) const {
+    /// Stores the large values of the row that has `row_key_` and `row_bytes_`, and returns the rest.
+    [[gnu::noinline]] std::string_view split(schema::table_layout const& layout, schema::row_reference row,
+                                             schema::row_reference const* before) {
+        if (with_.checks.is_rehearsal) return row_bytes_;
+        if (large_ == nullptr) large_ = std::make_unique<large_value_writer>(with_.transaction);
+        return large_->store(layout, row_key_, row, before);
+    }
+
+    void erase_row(schema::table_layout const& layout, std::string_view key, schema::row_reference row) const {
+        if (may_be_split(layout, row) && !with_.checks.is_rehearsal) large_value_writer(with_.transaction).erase(key);
+        with_.transaction.erase(key);
+    }
+
+    void refuse_nulls(schema::table_layout const& layout, schema::row_reference row, std::string_view key = {}) const {
         auto const& columns = layout.table->columns;
         for (std::size_t i = 0; i < columns.size(); ++i) {
             if (row.nulls[i] != 0 && columns[i].not_null && !columns[i].dropped) {
-                throw_null_in(*layout.table, i, row, with_.settings);
+                refuse_null(layout, i, row, key);
             }
         }
+    }
+
+    [[gnu::noinline, gnu::cold]] void refuse_null(schema::table_layout const& layout, std::size_t column,
+                                                  schema::row_reference row, std::string_view key) const {
+        large_value_writer large(with_.transaction);
+        throw_null_in(*layout.table, column, large.with_unread_values(layout, key, row), with_.settings);
     }
 
     void make_row_key(schema::table_layout const& layout, schema::row_reference row) {
@@ -599,6 +574,7 @@ private:
     std::shared_ptr<row_numbers::counter> counter_;
     schema::object_id numbered_ = 0, trimmed_ = 0;
     usage_slot counted_;
+    std::unique_ptr<large_value_writer> large_;
     check_queue now_;
     std::size_t checks_run_ = 0;
     boost::unordered_flat_set<std::string> seen_targets_;  // keys found and locked by this statement

@@ -7,9 +7,11 @@
 ///
 /// The *home* of a key is the key with the id of its object's root in front. A shard is a range of homes. Keys below `first_home` (the
 /// catalog, sequences, feeds, this map) are *common*: every node has them. Without any shard all keys are common.
+/// The chunks of a table's large values (codec/split_row.hpp) have the table's root, so they lie beside their rows.
 #pragma once
 
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/raft/ids.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
@@ -131,6 +133,7 @@ public:
         return found != shards_.end() ? &*found : nullptr;
     }
     std::uint32_t root_of(std::uint32_t object) const {
+        object &= ~codec::chunk_object_bit;
         auto const found = roots_.find(object);
         return found != roots_.end() ? found->second : object;
     }
@@ -185,6 +188,9 @@ private:
             auto shard = std::ranges::lower_bound(shards_, shared, {}, &placed_shard::from);
             for (; shard != shards_.end() && shard->from.starts_with(shared); ++shard)
                 cuts.insert(own + shard->from.substr(schema::id_bytes));
+        }
+        for (std::string const& cut : std::vector(cuts.begin(), cuts.end())) {
+            if (!cut.empty()) cuts.insert(codec::chunk_prefix(cut));
         }
         for (std::string const& cut : cuts) {
             placed_shard const* const shard = shard_of_home(home_of(cut));

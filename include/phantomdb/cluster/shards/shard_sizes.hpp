@@ -42,7 +42,7 @@ template <class View>
 void measure_span(View const& view, std::string from, std::string_view to, shard_size& size) {
     constexpr std::uint64_t sample = 32;
     do {
-        auto scan = view.scan(from, to);
+        auto scan = view.scan(from, to, codec::wanted_values::raw());
         storage::slice entry;
         if (!scan.next(entry)) return;
         from = storage::object_end(storage::object_of(entry.key));
@@ -146,7 +146,10 @@ std::optional<std::string> middle_home(View const& view, shard_map const& map, s
 
     shard_piece const& piece = *its.largest;
     double const share = static_cast<double>(size.bytes / 2 - before) / static_cast<double>(its.bytes);
-    auto const cut_of = [&](std::string_view key) { return cut ? cut(map.home_of(key)) : map.home_of(key); };
+    auto const cut_of = [&](std::string_view key) {
+        std::string const home = map.home_of(codec::is_chunk_key(key) ? codec::row_key_of_chunk(key) : key);
+        return cut ? cut(home) : home;
+    };
     std::string const home =
         cut_of(detail::key_at_rank(view, piece, static_cast<std::uint64_t>(share * static_cast<double>(piece.keys))));
     if (home > its.first_home) return home;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/exec/compiler/row_demand.hpp>
+#include <phantomdb/exec/compiler/wanted_values.hpp>
 #include <phantomdb/exec/operators/filter.hpp>
 #include <phantomdb/exec/operators/limit.hpp>
 #include <phantomdb/exec/operators/project.hpp>
@@ -77,6 +78,7 @@ table_reader plan_compiler::reader_of(plan::plan_node const& p) const {
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
     table_reader reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse,
                         p.skips_nulls);
+    reader.read_only(values_wanted_from(q_, r.source, reader.layout()));
     if (p.is_index_only && !plan::is_search(p.access)) reader.read_from_entries(plan_.list(p.read_columns));
     return reader;
 }

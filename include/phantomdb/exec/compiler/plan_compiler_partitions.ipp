@@ -1,6 +1,7 @@
 /// @file Defines the part of `plan_compiler` for scans of partitioned tables.
 #pragma once
 
+#include <phantomdb/exec/compiler/wanted_values.hpp>
 #include <phantomdb/exec/vector/partition_scan.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/side_effects.hpp>
@@ -119,6 +120,7 @@ pruned_reader plan_compiler::reader_of_partitions(plan::plan_node const& p, bool
     bool const keeps_order =
         is_standalone && p.any_of == none && (!q_.sort_keys.empty() || std::ranges::any_of(plan_.nodes, uses_order));
     pruned_reader reader(*tables_[static_cast<std::size_t>(scan.table)].partitions, p, keeps_order);
+    reader.large_values = values_wanted_from(q_, scan.source, reader.layout());
     for (node const predicate : plan_.list(p.filter)) add_pruning(scan, predicate, is_standalone, reader.predicates);
     if (scan.all) reader.predicates.disjunctions.emplace_back();  // No row passes an empty disjunction.
     return reader;

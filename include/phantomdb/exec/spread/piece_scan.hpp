@@ -104,8 +104,8 @@ struct piece_scan {
         for (key_span const& span : spans.evaluate(context)) {
             std::string const &low = std::max(span.from, from), &high = std::min(span.to, to);
             if (low >= high) continue;
-            signal = is_reverse ? walk(context, view.scan_backward(low, high), counter, sink)
-                                : walk(context, view.scan(low, high), counter, sink);
+            signal = is_reverse ? walk(context, view.scan_backward(low, high, rows.wanted()), counter, sink)
+                                : walk(context, view.scan(low, high, rows.wanted()), counter, sink);
             if (signal == flow_signal::stop || piece->rest) break;
         }
         counter.end(context, spans.counted_as());

@@ -46,6 +46,19 @@ inline constexpr bool can_narrow =
     plan_at<Scope, N>.kind <= plan::operator_kind::lookup_join &&
     plan_at<Scope, N>.kind != plan::operator_kind::project && plan_at<Scope, N>.kind != plan::operator_kind::values;
 
+/// The large values that the scan N has to read.
+template <class Scope, node N>
+inline constexpr codec::wanted_values wanted_by = [] {
+    constexpr node source = relation_at<Scope, plan_at<Scope, N>.relation>.source;
+    if (!can_narrow<Scope, N> || is_changed<Scope, source>) return codec::wanted_values();
+    auto wanted = codec::wanted_values::none();
+    for (query::expression const& e : Scope::query.expressions) {
+        if (e.kind == query::expression_kind::column && e.source == source)
+            wanted.add(static_cast<std::size_t>(e.column));
+    }
+    return wanted;
+}();
+
 /// The columns of `Mask`, in their order.
 template <std::uint64_t Mask, class... Ts>
 struct masked_cells {

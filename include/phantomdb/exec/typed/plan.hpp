@@ -100,7 +100,7 @@ template <class Scope, node N>
     constexpr auto const& p = plan_at<Scope, N>;
     if constexpr (p.is_index_only && can_narrow<Scope, N>)
         return {layout, p.access, p.index, p.reverse, Scope::plan.view().list(p.read_columns)};
-    else return {layout, p.access, p.index, p.reverse};
+    else return {layout, p.access, p.index, p.reverse, wanted_by<Scope, N>};
 }
 
 /// A table scan without its filter.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/plan/plan.hpp>
 #include <phantomdb/storage/entry_run.hpp>
@@ -32,7 +33,8 @@ class stored_reader {
 public:
     using row_sink = function_ref<flow_signal(storage::entry_run const&)>;
 
-    stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse);
+    stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
+                  codec::wanted_values wanted = {});
     /// Only these members of the rows are valid. They come from the entries, if the stored index holds them exactly.
     stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
                   array_view<plan::node> members);
@@ -52,6 +54,7 @@ private:
     plan::access access_;
     bool reverse_;
     int index_;
+    codec::wanted_values wanted_;
     std::unique_ptr<table_reader> reader_;  // made when more than one row can come
 };
 

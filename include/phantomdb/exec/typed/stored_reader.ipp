@@ -41,8 +41,15 @@ nullable_datum read_column(schema::table_layout const& layout, std::string_view 
     return layout.read(row, ordinal);
 }
 
-stored_reader::stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse)
-    : layout_(&layout), access_(access), reverse_(reverse), index_(index) {}
+stored_reader::stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
+                             codec::wanted_values wanted)
+    : layout_(&layout), access_(access), reverse_(reverse), index_(index), wanted_(wanted) {
+    if (layout.order.columns.empty()) return;
+    wanted_ = codec::wanted_values::none();
+    for (std::size_t member = 0; member < layout.order.columns.size(); ++member) {
+        if (wanted.has(member)) wanted_.add(static_cast<std::size_t>(layout.order.columns[member]));
+    }
+}
 
 stored_reader::stored_reader(schema::table_layout const& layout, plan::access access, int index, bool reverse,
                              array_view<plan::node> members)
@@ -117,16 +124,17 @@ flow_signal stored_reader::read_stored(statement_view const& view, scan_bounds c
         key_span const span = make_key_span(*layout_, *layout_->primary(), bounds);
         if (span.empty) return flow_signal::more;
         if (span.exact) {  // a reader's buffers would cost more than the row
-            auto const row = seen.get(span.from);
+            auto const row = seen.get(span.from, wanted_);
             if (!row) return flow_signal::more;
             storage::slice const found{span.from, *row};
             return sink(std::span<storage::slice const>(&found, 1));
         }
     }
     if (!reverse_ && (access_ == plan::access::full || access_ == plan::access::primary_range)) {
-        return key_order_reader(*layout_, access_, index_).read(seen, bounds, sink);
+        return key_order_reader(*layout_, access_, index_).read(seen, bounds, sink, wanted_);
     }
     if (reader_ == nullptr) reader_ = std::make_unique<table_reader>(*layout_, access_, index_, reverse_);
+    reader_->read_only(wanted_);
     return reader_->read(seen, bounds, sink);
 }
 

@@ -29,6 +29,12 @@ public:
           buffers_(columns_.size()),
           is_decoded_(columns_.size()) {}
 
+    codec::wanted_values wanted() const {
+        auto values = codec::wanted_values::none();
+        for (std::size_t const column : columns_) values.add(column);
+        return values;
+    }
+
     static sql_view const& view(dynamic_context& context) { return context.shared.view; }
 
     template <class Sink>

@@ -56,7 +56,7 @@ private:
             context_.check_cancelled();
             auto const view = caller_.transaction().view();
             return static_cast<std::int64_t>(is_search ? exec::search_index_bytes(view, prefix)
-                                                       : exec::stored_bytes(view, prefix));
+                                                       : exec::relation_bytes(view, prefix));
         };
         if (id < schema::first_user_id) return 0;
         std::int64_t bytes = bytes_below(id, !catalog_.table(id) && is_search_index(id));

@@ -1,4 +1,4 @@
-/// @file Defines `concurrent_build`, by which CREATE INDEX CONCURRENTLY lets writers continue. Private to the library.
+/// @file Defines `concurrent_build`, by which CREATE INDEX and REINDEX let writers continue. Private to the library.
 ///
 /// 1. The index is built from one snapshot, while a `key_watch` notes the rows that other transactions change.
 /// 2. Each round of catching up takes a newer snapshot, and replaces the entries of those rows.
@@ -13,6 +13,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <list>
 #include <thread>
 
 namespace phantomdb::sql::ddl {
@@ -21,8 +22,10 @@ namespace phantomdb::sql::ddl {
 class concurrent_build {
 public:
     /// Refreshes the transaction's snapshot, from which the caller then builds the index.
-    concurrent_build(session_context& session, schema::table_layout const& layout, std::size_t index)
+    concurrent_build(session_context& session, schema::table_layout const& layout, std::size_t index,
+                     index_build& build)
         : session_(session),
+          build_(build),
           layout_(layout),
           index_(index),
           from_(storage::object_prefix(layout.table->id)),
@@ -40,16 +43,22 @@ public:
         std::erase(session_.shared.shard->key_watches(), &watch_);
     }
 
-    /// Returns with the table locked and the index complete.
-    void finish(index_build& build) {
+    /// Returns with the tables locked and the indexes complete. There must be at least one build.
+    static void finish(std::list<concurrent_build>& builds) {
         constexpr std::size_t most_rounds = 16, few_rows = 200;
+        auto const catch_up_all = [&] {
+            std::size_t most = 0;
+            for (concurrent_build& one : builds) most = std::max(most, one.catch_up());
+            return most;
+        };
         for (auto const start = clock::now();;) {
-            for (std::size_t round = 0; catch_up(build) > few_rows && round < most_rounds; ++round) {
+            for (std::size_t round = 0; catch_up_all() > few_rows && round < most_rounds; ++round) {
             }
-            if (try_lock(std::chrono::duration_cast<milliseconds>(clock::now() - start))) break;
+            if (builds.front().try_lock(builds, std::chrono::duration_cast<milliseconds>(clock::now() - start))) break;
         }
-        session_.lock_for_definition(layout_.table->id);
-        catch_up(build);
+        for (concurrent_build& one : builds) one.session_.lock_for_definition(one.layout_.table->id);
+        catch_up_all();
+        for (concurrent_build& one : builds) one.build_.finish();
     }
 
 private:
@@ -57,13 +66,14 @@ private:
     using milliseconds = std::chrono::milliseconds;
 
     /// New writers queue behind the request, so it waits only briefly for open transactions, and then lets them pass.
-    bool try_lock(milliseconds elapsed) {
+    bool try_lock(std::list<concurrent_build> const& builds, milliseconds elapsed) {
         milliseconds const limit(session_.settings.active().lock_timeout_ms),
             patience = milliseconds(100) + elapsed / 100;
         exec::sql_transaction& transaction = *session_.transaction();
+        std::size_t const held = transaction.locks();
         transaction.set_lock_timeout(patience);
         try {
-            transaction.lock(exec::table_lock_key(layout_.table->id));
+            for (concurrent_build const& one : builds) transaction.lock(exec::table_lock_key(one.layout_.table->id));
             transaction.set_lock_timeout(limit);
             return true;
         } catch (error const& failure) {
@@ -71,13 +81,14 @@ private:
             waited_ += 5 * patience;
             if (failure.code != errc::lock_not_available || (limit.count() > 0 && waited_ > limit)) throw;
         }
+        transaction.release_locks_since(held);
         for (auto const end = clock::now() + 4 * patience; clock::now() < end; session_.cancel.check())
             std::this_thread::sleep_for(milliseconds(10));
         return false;
     }
 
     /// Returns the number of rows that it has compared.
-    std::size_t catch_up(index_build& build) {
+    std::size_t catch_up() {
         auto paused = session_.shared.shard->pause_applying();
         exec::sql_view const newest = session_.transaction()->latest_view();
         auto keys = watch_.take();
@@ -95,9 +106,9 @@ private:
                 ++compared;
                 if (other.get(row.key) == row.value) return;
                 layout_.decode(row.value, values_, nulls_);
-                if (adds) build.add(layout_, index_, row.key, {values_.data(), nulls_.data()});
-                else build.remove(layout_, index_, {row.key, {values_.data(), nulls_.data()}});
-                if (++replaced % 2000 == 0) build.flush();
+                if (adds) build_.add(layout_, index_, row.key, {values_.data(), nulls_.data()});
+                else build_.remove(layout_, index_, {row.key, {values_.data(), nulls_.data()}});
+                if (++replaced % 2000 == 0) build_.flush();
             };
             if (keys) {
                 for (std::string const& key : *keys) {
@@ -109,11 +120,12 @@ private:
             }
         }
         indexed_ = newest;
-        build.flush();
+        build_.flush();
         return compared;
     }
 
     session_context& session_;
+    index_build& build_;
     schema::table_layout const& layout_;
     std::size_t index_;
     std::string const from_, to_;

@@ -187,10 +187,13 @@ private:
     void copy_contents(schema::table_descriptor const& table) {
         warn_of_stale_oids(table);
         if (stores_ids(table)) return copy_renumbered(table);
-        for (auto const& [id, method] : schema::engines_of(table)) {
-            fill(id, ids_.of(id), method,
-                 [](index_build& build, std::string_view key, std::string_view bytes) { build.put(key, bytes); });
-        }
+        auto const copy = [](index_build& build, std::string_view key, std::string_view bytes) {
+            build.put(key, bytes);
+        };
+        for (auto const& [id, method] : schema::engines_of(table))
+            fill(id, ids_.of(id), method, copy, codec::wanted_values::raw());
+        fill(table.id | codec::chunk_object_bit, ids_.of(table.id) | codec::chunk_object_bit, schema::engine::btree,
+             copy, codec::wanted_values::raw());
     }
 
     void copy_renumbered(schema::table_descriptor const& table) {
@@ -224,12 +227,13 @@ private:
 
     /// Builds `target` from the entries of `source`, whose keys `write` gets with the id of the copy of `source`.
     template <class Write>
-    void fill(schema::object_id source, schema::object_id target, schema::engine method, Write const& write) {
-        auto scan = rows_.scan(storage::object_prefix(source), storage::object_end(source));
+    void fill(schema::object_id source, schema::object_id target, schema::engine method, Write const& write,
+              codec::wanted_values wanted = {}) {
+        auto scan = rows_.scan(storage::object_prefix(source), storage::object_end(source), wanted);
         storage::slice entry;
         if (!scan.next(entry)) return;
         index_build build(session_, target, method, true);
-        std::string key = storage::object_prefix(ids_.of(source));
+        std::string key = storage::object_prefix(wanted.is_raw ? target : ids_.of(source));
         do {
             session_.cancel.check();
             key.resize(schema::id_bytes);

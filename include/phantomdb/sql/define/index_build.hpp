@@ -33,6 +33,8 @@ inline void erase_unfinished(exec::sql_transaction transaction, std::vector<sche
         if (!transaction.lock(record, mvcc::lock_mode::update, mvcc::lock_wait::skip) || !transaction.latest(record))
             continue;
         transaction.erase_span(storage::object_prefix(index), storage::object_end(index));
+        schema::object_id const chunks = index | codec::chunk_object_bit;
+        transaction.erase_span(storage::object_prefix(chunks), storage::object_end(chunks));
         transaction.erase(codec::engine_record_key(index));
         if (transaction.latest(cluster::place_key(index))) transaction.erase(cluster::place_key(index));
         transaction.erase(record);
@@ -103,6 +105,11 @@ public:
         if (!part_) return;
         end_part();
         begin_part();
+    }
+    /// Adds a row, if the object is a table without indexes, constraints and change feed.
+    void insert(schema::table_layout const& layout, schema::row_reference row) {
+        std::size_t const key_bytes = writer_->insert(layout, row).size();
+        count(key_bytes + writer_->written_row().size());
     }
     /// Adds an entry as it is, without a check for duplicates.
     void put(std::string_view key, std::string_view bytes) {

@@ -10,8 +10,16 @@
 namespace phantomdb::sql::ddl {
 
 /// Adds the entries of index number `index` for every row. `is_new`: under its id nothing was written before. 23505.
-void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new = true,
-                bool is_concurrent = false);
+void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new = true);
+struct index_position {
+    schema::object_id table;
+    std::size_t index;
+};
+/// Does the same for new indexes without exclusion constraints, while writers continue: see `concurrent_build`.
+void fill_indexes_concurrently(session_context& session, std::vector<index_position> const& indexes, bool is_reindex);
+inline void note_waiting_writers(session_context& session) {
+    session.note(severity::warning, errc::warning, "CONCURRENTLY is accepted, but writes to the table still block");
+}
 /// 23514 if a row breaks the check, 23503 if one has no target.
 void verify_check(session_context& session, schema::table_descriptor const& table,
                   schema::check_descriptor const& check);

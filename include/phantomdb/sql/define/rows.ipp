@@ -78,49 +78,75 @@ std::string written(schema::table_descriptor const& table) {
     return quote_name(table.schema_name) + "." + quote_name(table.name);
 }
 
+std::uint64_t estimated_rows(session_context& session, schema::object_id table) {
+    return session.transaction()->view().estimate(table_begin(table), table_begin(table + 1));
+}
+
+/// Returns whether the index's method has built it, which checks no constraint.
+bool write_entries(session_context& session, schema::table_layout const& layout, std::size_t index, index_build& build,
+                   work_report& report) {
+    std::vector<datum> values;
+    std::vector<std::uint8_t> nulls;
+    std::uint64_t done = 0, total = estimated_rows(session, layout.table->id);
+    report.at(0, total);
+    auto const& target = layout.indexes[index];
+    auto const builder =
+        target.has_method() ? exec::method_of(target).make_builder({layout, target, &session.core()}) : nullptr;
+    auto const put = [&](std::string_view key, std::string_view bytes) { build.put(key, bytes); };
+    each_stored_batch(session, layout.table->id, [&](std::span<storage::slice const> rows) {
+        for (storage::slice const& row : rows) {
+            if (++done % 1024 == 0) report.at(done, total);
+            decode_indexed(layout, index, row.value, values, nulls);
+            if (builder) builder->add({row.key, {values.data(), nulls.data()}}, put);
+            else build.add(layout, index, row.key, {values.data(), nulls.data()});
+        }
+    });
+    report.at(done, done);
+    if (builder) builder->finish(put);
+    build.write_sorted(layout, index, [&](std::uint64_t written) { report.at(written, done, true); });
+    return builder != nullptr;
+}
+
 }  // namespace
 
-void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new,
-                bool is_concurrent) {
+void fill_index(session_context& session, schema::table_descriptor const& table, std::size_t index, bool is_new) {
     if (session.catalog().table(table.id)->indexes[index].is_definition_only()) return;
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
+    work_report report(session, maintenance_work::kind::create_index, table.id, table.indexes[index].id);
+    index_build build(session, table.indexes[index], estimated_rows(session, table.id), is_new);
+    bool const is_unchecked = write_entries(session, *layout, index, build, report);
+    build.finish();
+    if (!is_unchecked || !table.indexes[index].is_exclusion()) return;
+    exec::table_writer writer(session.writing());
     std::vector<datum> values;
     std::vector<std::uint8_t> nulls;
-    work_report report(
-        session,
-        is_concurrent ? maintenance_work::kind::create_index_concurrently : maintenance_work::kind::create_index,
-        table.id, table.indexes[index].id);
-    std::uint64_t done = 0,
-                  total = session.transaction()->view().estimate(table_begin(table.id), table_begin(table.id + 1));
-    report.at(0, total);
-    index_build build(session, table.indexes[index], total, is_new);
-    auto const& target = layout->indexes[index];
-    auto const builder =
-        target.has_method() ? exec::method_of(target).make_builder({*layout, target, &session.core()}) : nullptr;
-    std::optional<concurrent_build> concurrent;
-    if (is_concurrent) concurrent.emplace(session, *layout, index);
-    auto const put = [&](std::string_view key, std::string_view bytes) { build.put(key, bytes); };
-    each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
-        for (storage::slice const& row : rows) {
-            if (++done % 1024 == 0) report.at(done, total);
-            decode_indexed(*layout, index, row.value, values, nulls);
-            if (builder) builder->add({row.key, {values.data(), nulls.data()}}, put);
-            else build.add(*layout, index, row.key, {values.data(), nulls.data()});
-        }
-    });
-    if (builder) builder->finish(put);
-    build.write_sorted(*layout, index, [&](std::uint64_t written) { report.at(written, done, true); });
-    if (concurrent) concurrent->finish(build);
-    build.finish();
-    if (!builder || !table.indexes[index].is_exclusion()) return;
-    exec::table_writer writer(session.writing());
     each_stored_batch(session, table.id, [&](std::span<storage::slice const> rows) {
         for (storage::slice const& row : rows) {
             layout->decode(row.value, values, nulls);
             writer.validate_exclusion(*layout, index, {row.key, {values.data(), nulls.data()}});
         }
     });
+}
+
+void fill_indexes_concurrently(session_context& session, std::vector<index_position> const& indexes, bool is_reindex) {
+    using kind = maintenance_work::kind;
+    std::vector<std::shared_ptr<schema::table_layout const>> layouts;
+    std::list<index_build> entries;
+    std::list<concurrent_build> builds;
+    std::optional<work_report> report;
+    for (auto const& [table, index] : indexes) {
+        schema::table_layout const& layout = *layouts.emplace_back(session.layouts.of(session.catalog().table(table)));
+        schema::index_descriptor const& described = layout.table->indexes[index];
+        if (described.is_definition_only()) continue;
+        report.emplace(session, is_reindex ? kind::reindex_concurrently : kind::create_index_concurrently, table,
+                       described.id);
+        index_build& build = entries.emplace_back(session, described, estimated_rows(session, table), true);
+        builds.emplace_back(session, layout, index, build);
+        write_entries(session, layout, index, build, *report);
+        build.flush();
+    }
+    if (!builds.empty()) concurrent_build::finish(builds);
 }
 
 void each_stored_row(session_context& session, schema::table_layout const& layout,
@@ -206,6 +232,9 @@ void verify_not_null(session_context& session, schema::table_descriptor const& t
 
 void erase_all(session_context& session, schema::object_id id) {
     session.transaction()->erase_span(table_begin(id), table_begin(id + 1));
+    if (session.transaction()->latest(codec::split_rows_key))
+        session.transaction()->erase_span(codec::chunk_prefix(table_begin(id)),
+                                          codec::chunk_prefix(table_begin(id + 1)));
     if (session.catalog().table(id))
         session.transaction()->erase(mvcc::row_history::truncation_notice(table_begin(id)));
 }
@@ -238,7 +267,7 @@ void write_again(session_context& session, schema::object_id id, mvcc::move_prog
     auto view = session.transaction()->latest_view();
     std::uint64_t const total = view.estimate(from, to);
     std::uint64_t done = 0;
-    auto scan = view.scan(from, to);
+    auto scan = view.scan(from, to, codec::wanted_values::raw());
     std::vector<storage::slice> entries(256);
     while (std::size_t n = scan.next_chunk(entries)) {
         session.cancel.check();

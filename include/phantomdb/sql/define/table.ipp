@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/composite.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/domain.hpp>
+#include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/replication.hpp>
@@ -219,28 +220,35 @@ std::string create_table_as(session_context& session, prepared_statement const& 
 
     auto layout = session.layouts.of(session.catalog().table(id));
     exec::table_writer writer(session.writing());
+    // No other session sees the table yet, so all rows but the first are committed ahead, and are written only once.
+    constexpr std::size_t most_pending_bytes = std::size_t{4} << 20;
+    // A transaction that has committed ahead cannot be prepared.
+    bool const can_commit_ahead =
+        !layout->table->feed.is_on() && session.shared.configuration.number("max_prepared_transactions") == 0;
+    std::optional<index_build> ahead;
+    std::size_t pending_bytes = 0;
     std::size_t count = 0;
     std::vector<bool> has_null_in_domain(domains.size());
     each_row_of(session, *source, parameters, [&](schema::row_reference row) {
-        writer.insert(*layout, row);
+        if (ahead) {
+            ahead->insert(*layout, row);
+        } else {
+            pending_bytes += writer.insert(*layout, row).size();
+            pending_bytes += writer.written_row().size();
+            if (pending_bytes > most_pending_bytes && can_commit_ahead)
+                ahead.emplace(session, id, layout->table->method, true);
+        }
         ++count;
         for (std::size_t i = 0; i < domains.size(); ++i) {
             if (domains[i] != 0 && row.nulls[i] != 0) has_null_in_domain[i] = true;
         }
     });
+    if (ahead) ahead->finish();
     for (std::size_t i = 0; i < domains.size(); ++i) {
         if (has_null_in_domain[i]) drop_violated_domain(session, id, i);
     }
     return "SELECT " + std::to_string(count);
 }
-
-namespace {
-
-void note_waiting_writers(session_context& session) {
-    session.note(severity::warning, errc::warning, "CONCURRENTLY is accepted, but writes to the table still block");
-}
-
-}  // namespace
 
 std::string create_index(session_context& session, ast node, std::string_view text) {
     if (node.flag("concurrent") && session.block == block_state::block) {
@@ -275,122 +283,10 @@ std::string create_index(session_context& session, ast node, std::string_view te
     table.indexes.push_back(index);
     session.edit().put(table);
     session.finish_edit();
-    fill_index(session, *session.catalog().table(table.id), table.indexes.size() - 1, true, is_concurrent);
+    if (is_concurrent) fill_indexes_concurrently(session, {{table.id, table.indexes.size() - 1}}, false);
+    else fill_index(session, *session.catalog().table(table.id), table.indexes.size() - 1);
     pass_index_down(session, table.id, index.id, !node["relation"].flag("inh"));
     return "CREATE INDEX";
-}
-
-namespace {
-
-/// Makes the entries of a table's indexes anew from its rows; of one index, or of all where `only` is 0. A primary key is the
-/// table, which is written again only where its keys are in the older form.
-void rebuild_indexes(session_context& session, schema::table_descriptor const& given, schema::object_id only,
-                     bool verbose) {
-    auto const is_meant = [&](schema::index_descriptor const& index) { return only == 0 || index.id == only; };
-    if (only != 0) {
-        each_attached_index(session, given.id, only, [&](schema::object_id id, schema::index_descriptor const& own) {
-            rebuild_indexes(session, *session.catalog().table(id), own.id, verbose);
-        });
-    }
-    auto const* primary = given.primary_key();
-    if (primary != nullptr && is_meant(*primary) && schema::has_documents_by_bytes(given, *primary)) {
-        return rewrite(session, given);
-    }
-    schema::table_descriptor table = given;
-    bool renewed = false;
-    for (auto& index : table.indexes) {
-        bool const is_outdated = schema::has_documents_by_bytes(given, index) || !exec::has_current_keys(index) ||
-                                 index.is_definition_only() || index.is_search() || index.calls_routines() ||
-                                 index.stored_columns != schema::columns_to_store(given, index);
-        if (index.primary || !is_meant(index) || !is_outdated) continue;
-        index.documents_by_bytes = false;
-        renewed = true;
-    }
-    if (renewed) {
-        session.edit().put(table);
-        bind_indexes(session, table.id, only);
-        session.finish_edit();
-    }
-    for (std::size_t i = 0; i < table.indexes.size(); ++i) {
-        auto const& index = table.indexes[i];
-        if (index.primary || !is_meant(index)) continue;
-        erase_all(session, index.id);
-        fill_index(session, table, i, false);
-    }
-    if (!verbose) return;
-    for (auto const& index : given.indexes) {
-        if (is_meant(index))
-            session.note(severity::info, sqlstate{"00000"}, "index \"" + index.name + "\" was reindexed");
-    }
-}
-
-}  // namespace
-
-std::string reindex(session_context& session, ast node, std::string_view text) {
-    std::string_view kind = node.text("kind");
-    if (session.read_only) throw session.refuse_writing("cannot execute REINDEX in a read-only transaction");
-    bool concurrently = false, verbose = false;
-    for (ast option : node.list("params")) {
-        std::string_view const name = option.text("defname");
-        if (name == "concurrently") concurrently = option_flag(option);
-        else if (name == "verbose") verbose = option_flag(option);
-        else if (name == "tablespace") refuse_tablespace(option["arg"].text("sval"));
-        else throw error(errc::syntax_error, "unrecognized REINDEX option \"" + std::string(name) + "\"");
-    }
-    if (concurrently && session.block == block_state::block)
-        throw error(errc::active_sql_transaction, "REINDEX CONCURRENTLY cannot run inside a transaction block");
-    if (concurrently) note_waiting_writers(session);
-    if (kind == "REINDEX_OBJECT_TABLE") {
-        auto const target = table_named(session, name_of(node["relation"]), text);
-        require_relation_owner(session, {schema::relation_type::table, target->id, 0});
-        auto const table = lock_table(session, name_of(node["relation"]), text, &session_context::lock_for_definition);
-        rebuild_indexes(session, *table, 0, verbose);
-        for (auto const& partition : schema::partitions_of(session.catalog(), *table)) {
-            session.lock_for_definition(partition->id);
-            session.catch_up_with_definitions({partition});
-            rebuild_indexes(session, *session.catalog().table(partition->id), 0, verbose);
-        }
-        return "REINDEX";
-    }
-    if (kind == "REINDEX_OBJECT_INDEX") {
-        auto const name = name_of(node["relation"]);
-        for (;;) {
-            auto const found = find(session, name);
-            if (!found) throw error(errc::undefined_table, "relation \"" + name.text() + "\" does not exist");
-            if (found->type != schema::relation_type::index)
-                throw error(errc::wrong_object_type, "\"" + name.name + "\" is not an index");
-            auto const table = session.catalog().table(found->table);
-            refuse_system_objects(table->schema, table->name);
-            require_relation_owner(session, *found);
-            session.lock_for_definition(table->id);
-            if (session.catch_up_with_definitions({table})) continue;
-            rebuild_indexes(session, *table, found->id, verbose);
-            return "REINDEX";
-        }
-    }
-    std::string const name(node.text("name"));
-    auto const* const only =
-        kind == "REINDEX_OBJECT_SCHEMA" ? session.catalog().find_schema(session.database, name) : nullptr;
-    if (kind == "REINDEX_OBJECT_SCHEMA" && only == nullptr)
-        throw error(errc::invalid_schema_name, "schema \"" + name + "\" does not exist");
-    bool const is_system = kind == "REINDEX_OBJECT_SYSTEM";
-    if ((is_system || kind == "REINDEX_OBJECT_DATABASE") && !name.empty() && name != session.options.database)
-        throw error(errc::feature_not_supported, "can only reindex the currently open database");
-    if (only != nullptr) require_schema_owner(session, *only);
-    else require_database_owner(session, *session.catalog().database(session.database));
-    if (is_system) return "REINDEX";  // the system's tables are made of the catalog as they are read
-    std::vector<std::shared_ptr<schema::table_descriptor const>> tables;
-    do {
-        tables.clear();
-        for (auto const& [id, table] : session.catalog().tables()) {
-            auto const home = session.catalog().schema(table->schema);
-            bool const is_meant = home && (only != nullptr ? home->id == only->id : home->database == session.database);
-            if (is_meant && id >= schema::first_user_id) tables.push_back(table);
-        }
-        for (auto const& table : tables) session.lock_for_definition(table->id);
-    } while (session.catch_up_with_definitions(tables));
-    for (auto const& table : tables) rebuild_indexes(session, *table, 0, verbose);
-    return "REINDEX";
 }
 
 namespace {

@@ -176,7 +176,7 @@ void session_core::complete_work() {
     complete_held_cursors();
     close_lazy_queries();
     merge_usage();
-    if (!transaction() || context_->checks->waiting.empty()) return;
+    if (!transaction() || !context_->checks->has_waiting()) return;
     if (transaction()->is_remote())
         await_group(true);  // a target that is not there is not locked, so nothing else would
     exec::table_writer writer(writing());

@@ -139,7 +139,7 @@ void add_table_metrics(metric_families& out, system_rows const& rows) {
     auto const bytes_of = [&](schema::object_id object) -> std::uint64_t {
         try {
             if (reads_rows && view.is_reachable(storage::object_prefix(object), storage::object_end(object)))
-                return exec::stored_bytes(view, object);
+                return exec::relation_bytes(view, object);
         } catch (error const&) {
             if (view.base().routed() == nullptr) throw;
             reads_rows = false;

@@ -69,6 +69,7 @@ std::string_view activity_of(maintenance_work const& work) {
         case kind::vacuum:
         case kind::vacuum_full: return "vacuuming";
         case kind::create_index:
+        case kind::reindex_concurrently:
         case kind::create_index_concurrently: return work.is_loading ? "writing the index" : "reading the table";
         case kind::rewrite: return "rewriting the table";
         case kind::copy_from:

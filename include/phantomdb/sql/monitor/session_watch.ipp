@@ -182,6 +182,7 @@ std::uint64_t session_watch::run_measured(std::shared_ptr<compiled_query const> 
         shown_counters_.store(state.counters, std::memory_order_release);
     }
     state.observer = run.observer;
+    if (run.observer != nullptr && run.observer->reads_rows()) state.view.read_all_values();
     if (run.observer != nullptr) run.observer->begin_plan(query);
     return query->run(state, call, sink);
 }

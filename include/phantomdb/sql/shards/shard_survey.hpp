@@ -72,7 +72,10 @@ public:
             for (cluster::map_span const& span : map_.spans_in(first, end)) {
                 cluster::map_span const own{std::max(span.from, first), std::string(cluster::nearer_end(span.to, end)),
                                             span.shard};
-                auto const size = measure({&own});
+                cluster::map_span const chunks{codec::chunk_prefix(own.from), codec::chunk_prefix(own.to), own.shard};
+                auto size = measure({&own});
+                if (size && id == object.table->id)
+                    size->bytes += measure({&chunks}).value_or(cluster::shard_size()).bytes;
                 rows_.add(id, span.shard ? number(span.shard->number) : nullable_datum{},
                           own.from > first ? std::optional(key_text(object, own.from)) : std::nullopt,
                           own.to < end ? std::optional(key_text(object, own.to)) : std::nullopt,

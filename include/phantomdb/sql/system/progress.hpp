@@ -52,13 +52,16 @@ inline void fill_progress_copy(system_rows& rows) {
 }
 
 inline void fill_progress_create_index(system_rows& rows) {
-    each_work(rows, {maintenance_work::kind::create_index, maintenance_work::kind::create_index_concurrently},
+    each_work(rows,
+              {maintenance_work::kind::create_index, maintenance_work::kind::create_index_concurrently,
+               maintenance_work::kind::reindex_concurrently},
               [&](std::int32_t number, auto database, maintenance_work const& one) {
-                  rows.add(
-                      number, database, one.database, one.table, one.index,
-                      one.what == maintenance_work::kind::create_index ? "CREATE INDEX" : "CREATE INDEX CONCURRENTLY",
-                      one.is_loading ? "building index: loading tuples in tree" : "building index", 0, 0, 0, 0, 0,
-                      one.total, one.done, 0, 0);
+                  rows.add(number, database, one.database, one.table, one.index,
+                           one.what == maintenance_work::kind::create_index           ? "CREATE INDEX"
+                           : one.what == maintenance_work::kind::reindex_concurrently ? "REINDEX CONCURRENTLY"
+                                                                                      : "CREATE INDEX CONCURRENTLY",
+                           one.is_loading ? "building index: loading tuples in tree" : "building index", 0, 0, 0, 0, 0,
+                           one.total, one.done, 0, 0);
               });
 }
 

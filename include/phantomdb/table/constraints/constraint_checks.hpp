@@ -1,13 +1,20 @@
 /// @file Defines `constraint_checks`: references between rows that are still to be checked, now or at the commit.
 #pragma once
 
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 
 #include <cstdint>
-#include <list>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
+#include <vector>
+
+namespace phantomdb::storage {
+class record_buffer;
+struct spill_account;
+}  // namespace phantomdb::storage
 
 namespace phantomdb::exec {
 
@@ -24,18 +31,22 @@ struct pending_check {
     schema::object_id table = 0;  ///< the referencing table, which has the foreign key
     std::string foreign_key;      ///< its name
     std::string bytes;
-    bool removed = false;           ///< parent_row: erased, not updated
-    std::uint32_t deferred_at = 0;  ///< Set by `constraint_checks::defer`.
-    std::string next{};             ///< parent_row, updated: the stored row as it is now
+    bool removed = false;  ///< parent_row: erased, not updated
+    std::string next{};    ///< parent_row, updated: the stored row as it is now
+
+    std::string packed() const;
+    static pending_check unpack(std::string_view record);
 };
 
 /// The checks of one transaction that wait for its commit, and what SET CONSTRAINTS said. Not thread-safe.
+/// The checks are numbered records that can spill, so their calls throw the errors of `storage::spill_file`.
 class constraint_checks {
 public:
     /// What SET CONSTRAINTS said, and all else that a savepoint has to remember.
     struct modes {
-        int all = -1;             ///< 1 deferred, 0 immediate, -1 as each key says
-        std::uint32_t clock = 0;  ///< Advances whenever a check enters or leaves `waiting`.
+        int all = -1;  ///< 1 deferred, 0 immediate, -1 as each key says
+        std::size_t deferred = 0,
+                    taken = 0;  ///< These count the checks so far, and the ranges that `take` has removed.
         std::map<std::pair<schema::object_id, std::string>, bool> named;
     };
 
@@ -47,66 +58,35 @@ public:
         if (said_.all >= 0) return said_.all == 1;
         return key.initially_deferred;
     }
-    void set_all(bool deferred) { said_ = {deferred, said_.clock, {}}; }
+    void set_all(bool deferred) { said_ = {deferred, said_.deferred, said_.taken, {}}; }
     void set(schema::object_id table, std::string const& name, bool deferred) { said_.named[{table, name}] = deferred; }
 
     modes const& said() const { return said_; }
     /// As they were made: the next transaction can have them.
-    bool are_new() const { return said_.clock == 0 && said_.all < 0 && said_.named.empty(); }
+    bool are_new() const { return records_ == nullptr && said_.all < 0 && said_.named.empty(); }
 
-    void defer(pending_check check) {
-        check.deferred_at = ++said_.clock;
-        waiting.push_back(std::move(check));
-    }
-    /// Removes the waiting checks that `is_wanted` selects, and returns them. A rollback to an earlier savepoint makes
-    /// them wait again.
-    template <class Predicate>
-    std::list<pending_check> take(Predicate const& is_wanted) {
-        std::list<pending_check> selected;
-        for (auto at = waiting.begin(); at != waiting.end();) {
-            auto const check = at++;
-            if (!is_wanted(*check)) continue;
-            taken_.emplace_back(++said_.clock, *check);
-            selected.splice(selected.end(), waiting, check);
-        }
-        return selected;
-    }
+    bool has_waiting() const { return !waiting_.empty(); }
+    void defer(pending_check const& check, storage::spill_account* account);
+    /// Removes the oldest waiting check for good.
+    pending_check pop();
+    /// Removes the waiting checks that `is_wanted` selects, and then visits them. A rollback to an earlier savepoint
+    /// makes them wait again.
+    void take(function_ref<bool(pending_check const&)> is_wanted, function_ref<void(pending_check)> visit);
     /// Forgets the waiting checks and the mode of a constraint that is dropped.
-    void drop_constraint(schema::object_id table, std::string const& name) {
-        take([&](pending_check const& check) { return check.table == table && check.foreign_key == name; });
-        said_.named.erase({table, name});
-    }
+    void drop_constraint(schema::object_id table, std::string const& name);
     /// Makes the waiting checks and the mode of a constraint follow its new name.
-    void rename_constraint(schema::object_id table, std::string const& from, std::string const& to) {
-        auto const is_its = [&](pending_check const& check) {
-            return check.table == table && check.foreign_key == from;
-        };
-        for (pending_check& check : take(is_its)) {
-            check.foreign_key = to;
-            defer(std::move(check));
-        }
-        if (auto const mode = said_.named.extract({table, from})) set(table, to, mode.mapped());
-    }
-
+    void rename_constraint(schema::object_id table, std::string const& from, std::string const& to);
     /// Returns to the state of a savepoint that was made when `said` held.
-    void roll_back_to(modes said) {
-        said_ = std::move(said);
-        auto const is_older = [](pending_check const& a, pending_check const& b) {
-            return a.deferred_at < b.deferred_at;
-        };
-        std::list<pending_check> restored;
-        for (; !taken_.empty() && taken_.back().first > said_.clock; taken_.pop_back())
-            restored.push_back(std::move(taken_.back().second));
-        restored.sort(is_older);
-        waiting.merge(restored, is_older);
-        while (!waiting.empty() && waiting.back().deferred_at > said_.clock) waiting.pop_back();
-    }
+    void roll_back_to(modes said);
 
-    std::list<pending_check> waiting;  ///< Ordered by `deferred_at`.
-    bool is_rehearsal = false;         ///< The writer only collects lock requests (table/lock_batches.hpp).
+    bool is_rehearsal = false;  ///< The writer only collects lock requests (table/lock_batches.hpp).
 
 private:
-    std::list<std::pair<std::uint32_t, pending_check>> taken_;  ///< With the clock at which each was taken.
+    using ranges = std::map<std::size_t, std::size_t>;  // It maps the end of each range of numbers to its start.
+
+    std::shared_ptr<storage::record_buffer> records_;
+    ranges waiting_;
+    std::vector<ranges::node_type> taken_;  // A rollback needs no memory to put them back.
     modes said_;
 };
 

@@ -23,7 +23,8 @@ public:
         : tree_(&tree), scan_(scan), keeps_order_(keeps_order), current_(tree.layout().get()) {}
 
     partition_filter filter;
-    usage_counters* usage = nullptr;  ///< The scans of the leaves are counted there, unless it is null.
+    codec::wanted_values large_values;  ///< It counts the root's columns.
+    usage_counters* usage = nullptr;    ///< The scans of the leaves are counted there, unless it is null.
 
     /// Returns the layout of the rows that are being passed on. Its columns are always those of the root.
     schema::table_layout const& layout() const { return *current_; }

@@ -59,9 +59,11 @@ private:
         std::size_t const wanted = std::min(2 * entries_.size() + 1, largest_batch);
         entries_.clear();
         position_ = 0;
-        for (storage::slice entry; entries_.size() < wanted && scan.next(entry);)
+        std::size_t bytes = 0;
+        auto const has_room = [&] { return entries_.size() < wanted && bytes < largest_batch << 10; };
+        for (storage::slice entry; has_room() && scan.next(entry); bytes += entry.value.size())
             entries_.emplace_back(entry.key, entry.value);
-        if (entries_.size() < wanted) rest_.empty = true;
+        if (has_room()) rest_.empty = true;
         else if (reverse_) rest_.to = entries_.back().first;
         else rest_.from = entries_.back().first + '\0';
     }
@@ -127,6 +129,7 @@ flow_signal partition_reader::read(sql_view const& view, scan_bounds const& boun
 flow_signal partition_reader::read_leaf(partition_node const& leaf, sql_view const& view, scan_bounds const& bounds,
                                         stored_row_sink sink) {
     if (!reader_ || &reader_->layout() != leaf.layout.get()) reader_ = reader_of(leaf);
+    if (leaf.has_root_format && !leaf.layout->has_dropped_variable) reader_->read_only(large_values);
     current_ = leaf.has_root_format ? leaf.layout.get() : tree_->layout().get();
     std::uint64_t count = 0;
     flow_signal const signal = reader_->read(view, bounds, [&](std::span<storage::slice const> rows) {

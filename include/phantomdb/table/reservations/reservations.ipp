@@ -338,7 +338,10 @@ bool reserve(reservation_ledger& ledger, table_writer& writer, call_context& cal
     transaction.lock(key, mvcc::lock_mode::share);
     if (transaction.late() == nullptr) transaction.set_late(std::make_unique<own_reservations>(transaction.id()));
     auto& own = static_cast<own_reservations&>(*transaction.late());
-    if (!own.reserve(ledger, transaction, call, rules, key, before, after)) {
+    // A row can be split from before its table had reservable columns. An ordinary update joins it for good.
+    bool const is_split =
+        may_be_split(*rules.layout(), before) && codec::looks_split(transaction.latest(key, true).value_or(""));
+    if (is_split || !own.reserve(ledger, transaction, call, rules, key, before, after)) {
         transaction.release_locks_since(locks);  // two that both make their `share` lock stronger would deadlock
         return false;
     }

@@ -26,7 +26,7 @@ struct row_rules {
 
     /// Completes and checks the new row that lies in `out` at its current place, columns from `offset` on.
     void apply(dynamic_context& context, schema::table_layout const& layout, chunk_builder& out, std::size_t offset,
-               guard_phase phase) {
+               guard_phase phase, std::string_view old_key = {}) {
         if (generated.empty() && checks.empty() && guards.empty()) return;
         std::size_t row = out.size();
         chunk one;
@@ -51,7 +51,10 @@ struct row_rules {
             if (layout.table->is_partitioned())
                 partition_writer(context.shared.writer, layout.table->id)
                     .throw_check_violation(i, {values.data(), nulls.data()});
-            throw_check_violation(*layout.table, i, {values.data(), nulls.data()}, context.call.settings);
+            large_value_writer large(context.shared.transaction);
+            throw_check_violation(*layout.table, i,
+                                  large.with_unread_values(layout, old_key, {values.data(), nulls.data()}),
+                                  context.call.settings);
         }
     }
 
@@ -379,7 +382,7 @@ private:
     bool write_directly(dynamic_context& context, row_claim const& claim, chunk_row row, chunk_builder& out,
                         bool& is_checked) {
         if (!layout->table->triggers.empty()) return false;
-        rules.apply(context, *layout, out, offset, guard_phase::updated_row);
+        rules.apply(context, *layout, out, offset, guard_phase::updated_row, key_of(row));
         is_checked = true;
         // A row that this statement has moved may have the key of a later one that others have deleted.
         if (moves_rows || !claim.can_write_directly()) return false;
@@ -392,7 +395,7 @@ private:
     /// Writes a row that was claimed. Returns false if a trigger skips it.
     bool write(dynamic_context& context, chunk_row row, chunk_builder& out, bool is_checked) {
         if (!passes_triggers(context, *layout, key_of(row), &before, after, out, offset)) return false;
-        if (!is_checked) rules.apply(context, *layout, out, offset, guard_phase::updated_row);
+        if (!is_checked) rules.apply(context, *layout, out, offset, guard_phase::updated_row, key_of(row));
         after.take(out, offset, rules.types.size());
         std::string_view const key =
             context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference());
