@@ -24,6 +24,7 @@ SCRIPT = """
     a select @xact_setup('0/20', now())
     a insert into t values (3)
     a begin; select @xact_setup('0/30', now()), txid_current() > 0; commit
+    a begin; select @xact_setup('0/35', now()); savepoint s; insert into t values (9); rollback to s; commit
     a begin; select @xact_setup('0/40', now()); insert into t values (4); select @xact_reset(); commit
     a select @session_reset(); insert into t values (5)
     b begin; select @advance('a', '0/2'), @advance('b', 'FFFFFFFF/1'); rollback; select @progress('a', true)
@@ -62,6 +63,7 @@ class Origins(OracleStage):
         with Client(server) as client:
             client(expand(SETUP) + apply(1) + apply(2, "rollback"))
             self.assertEqual(client(apply(3, "prepare transaction 'p'"))[-1], "0A000")
+            self.assertEqual(client("commit prepared 'p'"), ["0A000"])
             client(apply(4, ""))
             crash(server)
         self.assert_progress(server, 1)

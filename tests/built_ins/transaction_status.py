@@ -14,6 +14,8 @@ class TransactionStatus(OracleStage):
     def history(self, server):
         answers = []
         self.sql(server, "create table t (id int unique deferrable initially deferred)")
+        self.sql(server, """create function fail() returns trigger language plpgsql as $$ begin raise sqlstate '53000'; end $$;
+            create constraint trigger f after insert on t initially deferred for each row when (new.id = 53) execute function fail()""")
         with Client(server) as writer, Client(server) as reader:
             for steps in (
                 ["commit"],
@@ -22,6 +24,7 @@ class TransactionStatus(OracleStage):
                 ["insert into t values (2)", "rollback"],
                 ["select 1 / 0", "commit"],
                 ["savepoint a", "select 1 / 0", "rollback to a", "commit"],
+                ["insert into t values (53)", "commit"],
                 ["prepare transaction 'p'", "commit prepared 'p'"],
                 ["prepare transaction 'p'", "rollback prepared 'p'"],
             ):

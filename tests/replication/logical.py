@@ -286,7 +286,7 @@ class Logical(Stage):
                     self.eventually(server, "select count(*) from pg_locks where not granted", ["1"])
                     self.assertEqual(early("commit") + late.receive(), [])
                 self.assertEqual(self.sql(server, "insert into shop.t values (1);" + kinds("get")), ["BRIC"])
-                self.sql(server, "drop schema shop cascade; drop publication p")
+                self.sql(server, "drop schema shop, more cascade; drop publication p")
 
     def test_the_owner_of_a_subscription_cannot_be_dropped(self):
         server = self.start("a")

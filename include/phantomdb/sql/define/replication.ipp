@@ -245,12 +245,22 @@ private:
     /// Waits for the transactions that create tables or schemas, which share the lock of their schema or database.
     /// Later ones wait in turn, and then start again, because they find that the schema has been stored anew.
     void exclude_new_tables() {
-        session_.transaction()->lock(exec::object_lock_key(database_.id));
+        exec::sql_transaction& transaction = *session_.transaction();
+        // It waits without its other locks, because the holder may need one of them next.
+        auto const lock = [&, held = transaction.locks()](schema::object_id id) {
+            if (transaction.lock(exec::object_lock_key(id), mvcc::lock_mode::update, mvcc::lock_wait::skip))
+                return true;
+            transaction.release_locks_since(held);
+            transaction.lock(exec::object_lock_key(id));
+            return false;
+        };
+        std::vector<schema::object_id> wanted{database_.id};
         for (auto const& [id, home] : session_.catalog().schemas()) {
             if (home->database != database_.id || schema::is_temporary_schema(id, home->name)) continue;
-            session_.transaction()->lock(exec::object_lock_key(id));
+            wanted.push_back(id);
             session_.edit().put(*home);
         }
+        while (!std::ranges::all_of(wanted, lock)) session_.cancel.check();
         if (session_.context().has_outdated_catalog()) throw exec::definitions_moved();
     }
 

@@ -193,7 +193,8 @@ void session_core::write_last_records() {
 
 void session_core::fail_to_end(error const& wrong) {
     audit.commit_failed(wrong);
-    if (leaves_commit_in_doubt(wrong)) report_state(transaction_state::in_doubt);
+    bool const has_tried = !transaction() || !transaction()->is_active();
+    if (has_tried && leaves_commit_in_doubt(wrong)) report_state(transaction_state::in_doubt);
     rollback();
     // Leadership moved after BEGIN had looked.
     if (has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();

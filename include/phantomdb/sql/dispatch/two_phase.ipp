@@ -124,6 +124,8 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
     session.refuse_failed();
     if (session.in_block()) throw error(errc::active_sql_transaction, tag + " cannot run inside a transaction block");
     if (session.statement_ran) throw error(errc::active_sql_transaction, tag + " cannot be executed within a pipeline");
+    if (session.origin.id != 0)
+        throw error(errc::feature_not_supported, tag + " is not supported while a replication origin is set up");
     if (session.follows) throw session.refuse_writing("cannot execute " + tag + " on a node that is not the leader");
     session.start_statement();
     session.transaction()->choose_leader();

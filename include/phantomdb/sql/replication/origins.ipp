@@ -180,7 +180,8 @@ nullable_datum call_origin_function(session_core& session, function_id which, st
 void record_origin_progress(session_core& session) {
     exec::sql_transaction& transaction = *session.transaction();
     session_origin const& origin = session.origin;
-    if (!transaction.has_writes() && !transaction.has_late_writes() && session.shown_transaction == 0) return;
+    // Writes count even if a rollback to a savepoint has undone them.
+    if (!transaction.view().own() && !transaction.has_late_writes() && session.shown_transaction == 0) return;
     if (transaction.choose_leader() != nullptr || transaction.epoch() != origin.leader_epoch) {
         throw error(errc::object_not_in_prerequisite_state,
                     "replication origin \"" + origin.name + "\" was set up before the leader changed")
