@@ -284,7 +284,7 @@ class Logical(Stage):
                     early("begin;" + first)
                     late.send(second)
                     self.eventually(server, "select count(*) from pg_locks where not granted", ["1"])
-                    self.assertEqual(early("commit") + late.receive(), [])
+                    self.assertEqual(early("create schema more; commit") + late.receive(), [])
                 self.assertEqual(self.sql(server, "insert into shop.t values (1);" + kinds("get")), ["BRIC"])
                 self.sql(server, "drop schema shop, more cascade; drop publication p")
 
