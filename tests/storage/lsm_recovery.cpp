@@ -232,7 +232,7 @@ TEST_CASE("hostile bytes under right checksums are refused") {
         }
         for (std::uint8_t codec = 0; codec < 3; ++codec) {
             char into[300];
-            static_cast<void>(lsm::decompress(codec, bytes, into, random() % sizeof into));
+            static_cast<void>(phantomdb::storage::decompress(codec, bytes, into, random() % sizeof into));
         }
     }
 }

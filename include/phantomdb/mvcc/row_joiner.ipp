@@ -2,7 +2,7 @@
 
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/mvcc/row_joiner.hpp>
-#include <phantomdb/storage/lsm/block_codec.hpp>
+#include <phantomdb/storage/block_codec.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -16,9 +16,9 @@ struct pinned_row : storage::pinned_bytes {
 };
 
 bool unpack_value(codec::large_value const& one, std::string_view packed, char* into) {
-    using storage::lsm::block_codec;
+    using storage::block_codec;
     block_codec const method = one.stored_bytes < one.bytes ? block_codec::lz4 : block_codec::raw;
-    return storage::lsm::decompress(static_cast<std::uint8_t>(method), packed, into, one.bytes) &&
+    return storage::decompress(static_cast<std::uint8_t>(method), packed, into, one.bytes) &&
            codec::crc32c(std::string_view(into, one.bytes)) == one.checksum;
 }
 

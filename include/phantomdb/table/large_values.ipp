@@ -2,7 +2,7 @@
 
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/engine.hpp>
-#include <phantomdb/storage/lsm/block_codec.hpp>
+#include <phantomdb/storage/block_codec.hpp>
 #include <phantomdb/table/large_values.hpp>
 
 namespace phantomdb::exec {
@@ -112,7 +112,7 @@ bool large_value_writer::can_split(schema::table_layout const& layout, std::stri
 
 void large_value_writer::put_chunks(std::string_view key, codec::large_value& reference, std::string_view bytes) {
     std::string packed;
-    storage::lsm::block_compressor().compress(storage::lsm::block_codec::lz4, bytes, packed);
+    storage::block_compressor().compress(storage::block_codec::lz4, bytes, packed);
     // Only the sizes tell whether a value is compressed.
     if (packed.size() < bytes.size()) bytes = packed;
     reference.stored_bytes = static_cast<std::uint32_t>(bytes.size());

@@ -12,7 +12,7 @@
 ///     footer       u64 bytes of each of index, filter, spans, properties · u64 number of the file · u32 format (1) · u32 CRC32C of
 ///                  the footer up to here · "PhantomR"
 ///
-///     stored       bytes · u32 size when decompressed · u8 codec (`block_codec.hpp`) · u32 CRC32C of number of the file (u64), offset (u64)
+///     stored       bytes · u32 size when decompressed · u8 codec (`storage/block_codec.hpp`) · u32 CRC32C of number of the file (u64), offset (u64)
 ///                  and all before in this piece, so that bytes of another place are not taken for these
 ///
 /// Nothing lies between the pieces: every bit of the file is under some checksum.
@@ -21,7 +21,7 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
-#include <phantomdb/storage/lsm/block_codec.hpp>
+#include <phantomdb/storage/block_codec.hpp>
 #include <phantomdb/storage/lsm/key_head.hpp>
 #include <phantomdb/storage/span_set.hpp>
 

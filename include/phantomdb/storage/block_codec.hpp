@@ -20,7 +20,7 @@
 #include <zstd.h>
 #endif
 
-namespace phantomdb::storage::lsm {
+namespace phantomdb::storage {
 
 /// The number is part of the format.
 enum class block_codec : std::uint8_t { raw = 0, lz4 = 1, zstd = 2 };
@@ -105,4 +105,4 @@ inline bool decompress(std::uint8_t codec, std::string_view stored, char* into, 
     }
 }
 
-}  // namespace phantomdb::storage::lsm
+}  // namespace phantomdb::storage
