@@ -81,7 +81,7 @@ class Backups(unittest.TestCase):
 
     def write_three_segments(self):
         for _ in range(3):
-            sql(self.server, "create table large as select repeat(repeat('x', 1000), 17000) as x")
+            sql(self.server, "create table large as select repeat('x', 2000) as x from generate_series(1, 8500)")
             sql(self.server, "drop table large; insert into t (v) values ('later')")
             sql(self.server, "checkpoint")
 
