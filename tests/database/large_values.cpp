@@ -50,7 +50,10 @@ TEST_CASE("a change of the engine leaves no chunks behind", "[embedded]") {
     pdb::open_options options;
     options.change_engines = true;
     auto db = pdb::open<pdb::schema_of<moved>>(folder / "data", options);
-    auto const chunks = [&] { return db.untyped().directory()->parts().shard->view().estimate("\x80", "\x81"); };
+    auto const chunks = [&] {
+        return db.untyped().directory()->parts().shard->view().estimate(pdb::storage::object_prefix(0x80000000),
+                                                                        pdb::storage::object_prefix(0x90000000));
+    };
     CHECK(chunks() == 1);
     CHECK(db.erase<moved>(1));
     CHECK(chunks() == 0);
