@@ -63,7 +63,10 @@ void measure_span(View const& view, std::string from, std::string_view to, shard
 template <class View>
 shard_size measure_shard(View const& view, std::vector<map_span const*> const& spans) {
     shard_size size;
-    for (map_span const* const span : spans) measure_span(view, span->from, span->to, size);
+    bool const has_chunks = view.get(codec::split_rows_key).has_value();  // Each span can cost an RPC.
+    for (map_span const* const span : spans) {
+        if (has_chunks || !codec::is_chunk_key(span->from)) measure_span(view, span->from, span->to, size);
+    }
     return size;
 }
 
