@@ -43,7 +43,7 @@ TEST_CASE("under a limit of address space statements are refused with 53200, and
               "select count(*) from (select distinct g, g::text from generate_series(1, 100000000) g) t",
               "select length(string_agg(repeat('x', 100000), '')) from generate_series(1, 100000)",
               "select length(repeat('x', 1000000000) || repeat('y', 70000000))",
-              "create table u as select g, repeat('x', 1000) from generate_series(1, 100000000) g",
+              "insert into t select -g, repeat('x', 1000) from generate_series(1, 100000000) g",
               "select jsonb_agg(g) from generate_series(1, 100000000) g"}) {
             INFO(text);
             auto const refused = greedy.query(text);
