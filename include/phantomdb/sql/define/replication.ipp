@@ -243,7 +243,7 @@ private:
     // ---- publications ----
 
     /// Waits for the transactions that create tables or schemas, which share the lock of their schema or database.
-    /// Later ones wait in turn, and then start again, because they find that the schema has been stored anew.
+    /// Later ones wait in turn, and then start again, because they find that the schema has been rewritten.
     void exclude_new_tables() {
         exec::sql_transaction& transaction = *session_.transaction();
         // It waits without its other locks, because the holder may need one of them next.
