@@ -196,6 +196,35 @@ TEST_CASE("the cache keeps to its budget while ten times as much is read") {
     for (std::size_t i = 0; i < chunk.size(); ++i) REQUIRE(chunk[i].key == key_of(100'000 + i));
 }
 
+TEST_CASE("a scan that is longer than the cache stops evicting, and its file shrinks whole after an erasure") {
+    memory_environment environment;
+    store s(environment, "data", with_cache(8 << 20));
+    for (lsn_type lsn = 1; lsn <= 100; ++lsn) fill(s, lsn * 500, (lsn + 1) * 500, lsn, "", 1000);
+    s.checkpoint();
+    {
+        auto const snapshot = s.snapshot();
+        auto cursor = snapshot.cursor();
+        std::vector<slice> chunk(2048);
+        std::size_t rows = 0;
+        for (cursor.seek(""); cursor.valid();) rows += cursor.next_chunk(chunk, "");
+        REQUIRE(rows == 50'000);
+    }
+    auto const before = s.statistics().cache_misses;
+    // The cache holds about 5,700 rows, and these were read shortly before the scan had passed so many.
+    for (std::uint64_t n = 5000; n < 5500; ++n) REQUIRE(s.snapshot().get(key_of(n)));
+    CHECK(s.statistics().cache_misses == before);
+
+    REQUIRE(file_of(environment).size() > 48 << 20);
+    write_batch drop;
+    drop.erase_span({}, {});
+    s.apply(drop, 101);
+    s.checkpoint();
+    fill(s, 0, 1, 102, "");
+    s.checkpoint();
+    shorten(s);
+    CHECK(file_of(environment).size() < 1 << 20);
+}
+
 TEST_CASE("inner pages stay in the cache while leaves are scanned") {
     memory_environment environment;
     store s(environment, "data", with_cache(4 << 20));

@@ -75,7 +75,8 @@ TEST_CASE("readers see one version each while the cache evicts, the writer appli
             auto cursor = snapshot.cursor();
             std::uint64_t n = random() % rows;
             cursor.seek(key_of(n));
-            for (int chunks = 0; chunks < 4; ++chunks) {
+            int const most_chunks = seed == 0 ? 24 : 4;  // One reader passes more leaves than the cache holds.
+            for (int chunks = 0; chunks < most_chunks; ++chunks) {
                 std::size_t const size = cursor.next_chunk(chunk, "");
                 for (std::size_t i = 0; i < size; ++i, ++n) {
                     if (chunk[i].key != key_of(n)) ++wrong;

@@ -138,7 +138,8 @@ public:
     bool maintain() {
         if (file_ == nullptr) return false;
         std::lock_guard const one(checkpoint_);
-        cut_off();
+        // The mutex is not fair, so a commit that waits for it needs the pause.
+        while (cut_off()) std::this_thread::sleep_for(std::chrono::milliseconds(2));
         return false;
     }
 
@@ -396,14 +397,20 @@ private:
     }
 
     /// Nothing lies behind the end of the durable version's pages, if no batch has made the file longer since.
-    void cut_off() {
+    /// Commits wait while the file system discards blocks, so it takes one short step, and returns whether more remains.
+    bool cut_off() {
+        constexpr std::uint64_t step_bytes = std::uint64_t{16} << 20;
         std::lock_guard const hold(writer_);
         tree_.reclaim();  // snapshots may have gone since the last batch
         // What little comes and goes at the end is left to checkpoints.
         if (space_map const& space = tree_.pages().space(); space.free_at_end() > space.pages() / 8) trim();
         std::uint64_t const end = std::uint64_t{tree_.pages().space().pages()} * PageBytes;
-        if (tree_.pages().space().pages() > durable_.root.pages || file_->is_poisoned() || file_->is_failing()) return;
-        if (file_->size() > end) file_->truncate(end);
+        if (tree_.pages().space().pages() > durable_.root.pages || file_->is_poisoned() || file_->is_failing())
+            return false;
+        std::uint64_t const size = file_->size();
+        if (size <= end) return false;
+        file_->truncate(size - std::min(size - end, step_bytes));
+        return size - end > step_bytes;
     }
 
     std::unique_ptr<page_file> file_;

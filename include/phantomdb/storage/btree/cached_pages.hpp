@@ -91,6 +91,13 @@ public:
             return node;
         }
 
+        /// Does the same for the next leaf of a scan that has passed so many leaves.
+        tree_node const* go_on_scan(std::uint64_t word, unsigned leaves_passed) {
+            tree_node const* const leaf = go(word, 0);
+            if (held_ && leaves_passed > cache_->budget_frames()) cache_->recycle(frame::of(leaf));
+            return leaf;
+        }
+
         /// The node in `page`, where it is in memory; nullptr where it is not. For who holds a version that has it.
         tree_node const* at_hand(std::uint32_t page) {
             if (!inside_) enter();

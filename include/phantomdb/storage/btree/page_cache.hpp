@@ -9,6 +9,7 @@
 ///    the writer itself says that it holds no page (`at_rest`).
 /// 5. Where nothing can go (all pinned, or the disk is full), the cache grows beyond its budget: reading and applying go on.
 /// 6. A frame is made only with room for it in every list that it may be in: but for taking one, nothing here needs memory.
+/// 7. A scan that has passed more leaves than the cache holds reuses a few frames, which stay in the processor's cache.
 #pragma once
 
 #include <phantomdb/base/wait_times.hpp>
@@ -85,6 +86,23 @@ public:
         fresh->heat.store(fresh->node()->level > 0 ? frame::inner_heat : heat, std::memory_order_relaxed);
         link(fresh, page);
         return fresh;
+    }
+
+    /// Notes a frame that a very long scan has loaded. Evicts the earlier ones that are unpinned and were not used again.
+    void recycle(frame* loaded) {
+        std::lock_guard const hold(mutex_);
+        for (; scanned_begin_ != scanned_end_; ++scanned_begin_) {
+            frame* const earlier = scanned_[scanned_begin_ % scanned_.size()];
+            bool const is_full = scanned_end_ - scanned_begin_ == scanned_.size();
+            if (earlier->pins.load(std::memory_order_relaxed) != 0 && !is_full) break;
+            if (!can_leave(*earlier, published_.load()) || table_.is_dirty(earlier->page) ||
+                earlier->heat.load(std::memory_order_relaxed) > 0)
+                continue;
+            let_leave(earlier);
+            earlier->left_at = reader_epochs::advance();
+            leaving_.push_back(earlier);
+        }
+        scanned_[scanned_end_++ % scanned_.size()] = loaded;
     }
 
     /// Has the system read the children [first, end) of `parent` that are not in memory.
@@ -296,8 +314,7 @@ private:
         for (std::size_t steps = frames_.size() * (frame::inner_heat + 1u); steps > 0 && cold.size() < wanted;
              --steps) {
             frame* const f = frames_[hand_++ % frames_.size()];
-            if (f->state.load(std::memory_order_acquire) != frame::state_type::resident) continue;
-            if (f->pins.load(std::memory_order_relaxed) != 0 || f->node()->birth > newest) continue;
+            if (!can_leave(*f, newest)) continue;
             std::uint8_t const heat = f->heat.load(std::memory_order_relaxed);
             if (heat > 0) {
                 f->heat.store(heat - 1, std::memory_order_relaxed);
@@ -331,6 +348,10 @@ private:
         }
         lock.lock();
         return written || !cold.empty();
+    }
+    static bool can_leave(frame& f, std::uint64_t newest) {
+        return f.state.load(std::memory_order_acquire) == frame::state_type::resident &&
+               f.pins.load(std::memory_order_relaxed) == 0 && f.node()->birth <= newest;
     }
     void let_leave(frame* f) {
         table_.set(f->page, nullptr);
@@ -385,7 +406,8 @@ private:
     std::vector<frame*> leaving_;          // in the order of `left_at`
     std::vector<frame*> gone_;             // pinned by somebody
     std::vector<std::uint32_t> released_;  // numbers of pages that were in `gone_`
-    std::size_t hand_ = 0;
+    std::array<frame*, 1024> scanned_{};   // It is a queue that holds the leaves of one batch of rows.
+    std::size_t hand_ = 0, scanned_begin_ = 0, scanned_end_ = 0;
 };
 
 }  // namespace phantomdb::storage

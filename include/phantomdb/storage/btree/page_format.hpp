@@ -89,7 +89,11 @@ inline bool is_sound(tree_node const& node, std::size_t capacity, std::size_t pa
         records += record;
         if (i < from ? slot.key_length != 0 : slot.key_length < node.prefix) return false;
         if (i >= from && slot.head != node.head_of(node.key(i))) return false;
-        if (i > from && node.key(i - 1) >= node.key(i)) return false;
+        if (i > from) {
+            std::string_view const before = node.key(i - 1), key = node.key(i);
+            int const order = compare_bytes(before.data(), key.data(), std::min(before.size(), key.size()));
+            if (order > 0 || (order == 0 && before.size() >= key.size())) return false;
+        }
         if (node.level > 0) {
             std::uint32_t const child = page_of(node.child(i));
             if (child < first_tree_page || child >= pages) return false;

@@ -297,7 +297,10 @@ private:
             std::uint64_t const word = at->child(parent.index);
             if (at->level == 1) prefetch_sibling<Forward>(*at, parent.index);
             if constexpr (Forward && requires { pages_->read_ahead(*at, 0U); }) {
-                if (at->level == 1 && ++leaves_passed_ > 4) pages_->read_ahead(*at, parent.index);
+                if (at->level == 1 && ++leaves_passed_ > 4) {
+                    pages_->read_ahead(*at, parent.index);
+                    return descend_edge<Forward>(visit, word, visit.go_on_scan(word, leaves_passed_));
+                }
             }
             return descend_edge<Forward>(visit, word, visit.go(word, at->level - 1u));
         }
