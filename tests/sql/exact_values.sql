@@ -36,3 +36,9 @@ insert into b values (null);
 select i, j::text, (select count(*) from a where j::text = '(,)') from (values (1), (2)) o (i) left join (a cross join b) j on i = 1 order by i;
 select count(j) from (a left join b on false) j right join (values (1), (2)) o (i) on i = 1;
 select u::text from (values (1), (2)) o (i) left join (a full join a a2 using (x) as u) on i = 1 order by i;
+-- Plain decimals are read, and fitted to their type, by a shorter path.
+select t::numeric, t::numeric(20, 2) from unnest('{5.,.5,-.5,-0.00,007,999999999999999999,-12345678.123456789,1.005}'::text[]) t;
+select '.'::numeric;
+select '1.2.3'::numeric;
+select '99.9'::numeric(4, 2), '-0.05'::numeric(1, 2), '1'::numeric(18, 17);
+select '-100'::numeric(4, 2);

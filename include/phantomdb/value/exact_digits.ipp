@@ -47,6 +47,21 @@ numeric cut_digits(numeric n, int scale, bool rounds, arena& memory) {
     return from_digits(n.is_negative(), digits, scale, memory);
 }
 
+/// Reads the usual form, which is a minus sign, up to 18 digits and a point. Returns nothing for any other text.
+std::optional<numeric> parse_plain_decimal(std::string_view text) {
+    bool const is_negative = text.starts_with('-');
+    if (is_negative) text.remove_prefix(1);
+    if (text.empty() || text.size() > 18 || text == ".") return std::nullopt;
+    std::int64_t coefficient = 0;
+    int scale = -1;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        if (detail::is_digit(text[i])) coefficient = coefficient * 10 + (text[i] - '0');
+        else if (text[i] == '.' && scale < 0) scale = static_cast<int>(text.size() - i - 1);
+        else return std::nullopt;
+    }
+    return numeric::from(is_negative ? -coefficient : coefficient, std::max(scale, 0));
+}
+
 }  // namespace
 
 numeric from_digits(bool negative, std::string_view digits, std::int64_t scale, arena& memory) {
@@ -71,6 +86,7 @@ int exponent_of(numeric n) {
 }
 
 numeric parse(std::string_view text, arena& memory) {
+    if (auto const plain = parse_plain_decimal(text)) return *plain;
     std::string_view rest = detail::trim_spaces(text);
     if (rest.size() <= numeric::max_scale && std::ranges::none_of(rest, [](char c) { return c == 'e' || c == 'E'; }))
         return parse_numeric(text);
@@ -123,6 +139,10 @@ numeric ceil(numeric n, arena& memory) { return -floor(-n, memory); }
 numeric apply_modifier(numeric n, sql_type type, arena& memory) {
     if (type.modifier < 0 || !n.is_finite()) return phantomdb::apply_modifier(n, type);
     int const precision = numeric_precision(type), scale = numeric_scale(type);
+    if (detail::is_small(n) && n.scale() <= scale && scale <= 17 && precision <= 38) {  // Nothing has to be rounded.
+        numeric const scaled = numeric::from_bits(detail::small_bits_at(n, scale) | scale);
+        if (detail::magnitude(scaled.coefficient()) < detail::power_of_ten(precision)) return scaled;
+    }
     numeric const rounded = round(n, scale, memory);
     if (detail::sign_of(rounded) != 0 && exponent_of(rounded) > precision - scale)
         detail::field_overflow(precision, scale, false);

@@ -330,12 +330,12 @@ public:
     }
 
     /// `current_column` says which one a failure is about. False: WHERE leaves the row out.
-    bool add(std::vector<copy_field> const& fields, std::string& current_column) {
+    bool add(std::vector<copy_field> const& fields, std::string_view& current_column) {
         memory_.reset();
         if (key_locks_) key_locks_->settle_if_many();
         for (std::size_t i = 0; i < fields_; ++i) {
             auto column = static_cast<std::size_t>(columns_[i]);
-            current_column.clear();
+            current_column = {};
             if (i >= fields.size()) {
                 throw error(errc::bad_copy_file_format,
                             "missing data for column \"" + table_->columns[column].name + "\"");
@@ -345,7 +345,7 @@ public:
             values_[column] = datum{};
             if (!fields[i].null) values_[column] = read(table_->columns[column].type, fields[i].text);
         }
-        current_column.clear();
+        current_column = {};
         if (condition_ != nullptr && !meets_condition()) return false;
         if (!insert_) {
             writer_.insert(*layout_, {values_.data(), nulls_.data()});
@@ -546,7 +546,7 @@ private:
         if (!reader_.line_text()) return {};
         copy_field const* const field = field_at_fault();
         if (field == nullptr) return ": " + excerpt_of(*reader_.line_text());
-        return ", column " + column_ + ": " + (field->null ? "null input" : excerpt_of(field->text));
+        return ", column " + std::string(column_) + ": " + (field->null ? "null input" : excerpt_of(field->text));
     }
 
     session_core& session_;
@@ -557,7 +557,7 @@ private:
     copy_reader reader_;
     copy_advice advice_;
     std::vector<copy_field> fields_;
-    std::string column_;
+    std::string_view column_;
     std::uint64_t count_ = 0, excluded_ = 0;
     bool header_ = request_.header, delimiter_ends_lines_ = false, is_first_row_ = true;
 };
@@ -567,7 +567,8 @@ std::uint64_t import_binary_copy(session_core& session, std::string const& table
                                  copy_target& target, result_sink& from, work_report& report) {
     binary_copy_reader reader(columns);
     std::vector<copy_field> fields;
-    std::string piece, column;
+    std::string piece;
+    std::string_view column;
     std::uint64_t line = 1, count = 0;
     try {
         for (bool more = true; more;) {
@@ -582,8 +583,8 @@ std::uint64_t import_binary_copy(session_core& session, std::string const& table
         }
     } catch (error& wrong) {
         if (wrong.context.empty() && reader.is_past_header())
-            wrong.context =
-                "COPY " + table + ", line " + std::to_string(line) + (column.empty() ? "" : ", column " + column);
+            wrong.context = "COPY " + table + ", line " + std::to_string(line) +
+                            (column.empty() ? "" : ", column " + std::string(column));
         throw;
     }
     return count;

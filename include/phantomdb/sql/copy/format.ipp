@@ -230,10 +230,22 @@ bool copy_reader::next(std::vector<copy_field>& fields) {
     return true;
 }
 
+namespace {
+
+/// Returns the first position from `from` on that has `a` or `b`, or else the size. Most fields need no copy.
+std::size_t next_of(std::string_view line, std::size_t from, char a, char b) {
+    while (from < line.size() && line[from] != a && line[from] != b) ++from;
+    return from;
+}
+
+}  // namespace
+
 void copy_reader::split_text(std::string_view line, std::vector<copy_field>& fields) {
     for (std::size_t i = 0;;) {
         std::size_t begin = i, out = unescaped_.size();
         bool escapes = false;
+        i = next_of(line, i, request_.delimiter, '\\');
+        if (i < line.size() && line[i] != request_.delimiter) unescaped_ += line.substr(begin, i - begin);
         while (i < line.size() && line[i] != request_.delimiter) {
             if (line[i] != '\\' || i + 1 >= line.size()) {
                 unescaped_ += line[i++];
@@ -283,6 +295,8 @@ void copy_reader::split_csv(std::string_view line, std::vector<copy_field>& fiel
     for (std::size_t i = 0;;) {
         std::size_t begin = i, out = unescaped_.size();
         bool saw_quote = false, quoting = false;
+        i = next_of(line, i, request_.delimiter, request_.quote);
+        if (i < line.size() && line[i] != request_.delimiter) unescaped_ += line.substr(begin, i - begin);
         while (i < line.size() && (quoting || line[i] != request_.delimiter)) {
             char c = line[i];
             if (!quoting && c == request_.quote) {
@@ -296,8 +310,10 @@ void copy_reader::split_csv(std::string_view line, std::vector<copy_field>& fiel
                 quoting = false;
                 ++i;
             } else {
-                unescaped_ += c;
-                ++i;
+                std::size_t const end =
+                    next_of(line, i + 1, request_.quote, quoting ? request_.escape : request_.delimiter);
+                unescaped_ += line.substr(i, end - i);
+                i = end;
             }
         }
         std::string_view raw = line.substr(begin, i - begin);
