@@ -47,6 +47,27 @@ class Transactions(stage.Stage):
         self.assertEqual(self.sql(reader, "select min(round), sum(own) from t"), [f"8|{2 * writes.result()}"])
         self.check(reader)
 
+    def test_an_open_serializable_transaction_keeps_little_of_large_commits(self):
+        server = self.start("server", "--set", "phantomdb.query_memory=96")
+        self.sql(server, f"{TABLE}; create table notes (n int)")
+        with stage.Client(server) as apart, stage.Client(server) as overlapping:
+            apart("begin isolation level serializable; select own from t where id = 1")
+            overlapping("begin isolation level serializable; select own from t where id = 3000")
+            self.sql(server, "create table c as select g, repeat(md5(g::text), 50) from generate_series(1, 100000) g")
+            self.sql(server, "update t set pad = repeat(pad, 9) where id > 1000")
+            self.assertEqual(apart("insert into notes values (1); commit"), [])
+            self.assertEqual(overlapping("insert into notes values (2); commit"), ["40001"])
+
+    def test_serializable_validates_any_number_of_scans(self):
+        server = self.start("server")
+        self.sql(server, f"{TABLE}; create table notes (n int)")
+        scans = "do 'begin for i in 1..17000 loop perform count(*) from t where id between 1 and 2; end loop; end'"
+        for changed, answer in (4000, []), (9, ["40001"]):
+            with stage.Client(server) as client:
+                client(f"begin isolation level serializable; {scans}; select sum(own) from t where id between 8 and 10")
+                self.sql(server, f"update t set own = own + 1 where id = {changed}")
+                self.assertEqual(client("insert into notes values (1); commit"), answer)
+
     def kill_during_rounds(self, server, seed):
         """Returns the last round that was acknowledged."""
         with stage.Client(server) as client:

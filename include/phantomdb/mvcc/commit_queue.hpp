@@ -4,6 +4,7 @@
 ///    its place in the log and here, in one step, so that both have the same order.
 /// 2. `due`: whoever applies (mvcc/applier.hpp) gets what comes next.
 /// 3. `applied`: a commit is forgotten once the store has it and no SERIALIZABLE transaction is left that began before it.
+///    Once the large commits that are kept reach 8 MB, only the key ranges of further ones are kept.
 ///
 /// A SERIALIZABLE transaction that is held (mvcc/held_transactions.hpp) cannot be refused any more. It is validated when it is prepared;
 /// from then on the others give way: `protect`.
@@ -13,6 +14,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/mvcc/key_ranges.hpp>
 #include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
@@ -139,8 +141,10 @@ public:
     /// The store has everything up to `lsn`.
     void applied(storage::lsn_type lsn) {
         std::lock_guard const hold(mutex_);
-        applied_ = std::max(applied_, lsn);
+        storage::lsn_type const before = std::exchange(applied_, std::max(applied_, lsn));
         forget_old_commits();
+        if (!serializable_.empty()) [[unlikely]]
+            shorten_large_commits(before);
     }
     /// Drops an applied commit that SERIALIZABLE transactions need not be validated against.
     void forget(storage::write_batch const& batch) {
@@ -222,7 +226,28 @@ private:
         while (!commits_.empty() && commits_.front().lsn <= needed_from) commits_.pop_front();
     }
 
+    /// Looks at the commits that were applied behind `before`. Ranges can cause more failures, but never fewer.
+    [[gnu::noinline]] void shorten_large_commits(storage::lsn_type before) noexcept {
+        constexpr std::size_t large_bytes = std::size_t{64} << 10, most_whole_bytes = std::size_t{8} << 20;
+        if (commits_.empty()) return;
+        try {
+            for (auto commit = commits_.rbegin(); commit != commits_.rend() && commit->lsn > before; ++commit) {
+                std::size_t bytes = commit->batch->bytes().size();
+                if (commit->lsn > applied_ || bytes < large_bytes ||
+                    staging::role_of(*commit->batch) != staging::batch_role::ordinary)
+                    continue;
+                whole_bytes_.erase(whole_bytes_.begin(), whole_bytes_.lower_bound(commits_.front().lsn));
+                for (auto const& earlier : whole_bytes_) bytes += earlier.second;
+                if (bytes <= most_whole_bytes) whole_bytes_[commit->lsn] = commit->batch->bytes().size();
+                else commit->batch = std::make_shared<storage::write_batch const>(as_key_ranges(*commit->batch));
+            }
+        } catch (std::exception const&) {
+            return;  // The commit stays whole.
+        }
+    }
+
     std::mutex mutex_;
+    std::map<storage::lsn_type, std::size_t> whole_bytes_;     // It has the sizes of large commits that stay whole.
     std::deque<queued_commit> commits_;                        // by LSN
     std::map<std::uint64_t, storage::lsn_type> serializable_;  // transactions at work, and what they read
     std::vector<std::shared_ptr<held_footprint const>> held_;

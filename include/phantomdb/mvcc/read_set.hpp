@@ -31,14 +31,18 @@ public:
 
     /// Begins a span [from, from); its bounds move as the reader does. Empty `to` in `stretch_*`: to the end.
     std::size_t add_span(std::string_view from, std::string_view to) {
+        if (spans_.size() >= max_spans) [[unlikely]]
+            return widen_last_span(from, to);
         spans_.push_back({std::string(from), std::string(to), false});
         return spans_.size() - 1;
     }
     void stretch_to(std::size_t index, std::string_view to) {
+        if (index == max_spans) return;
         spans_[index].to = to;
         spans_[index].used = true;
     }
     void stretch_from(std::size_t index, std::string_view from) {
+        if (index == max_spans) return;
         spans_[index].from = from;
         spans_[index].used = true;
     }
@@ -105,7 +109,16 @@ private:
         if (key > greatest_) greatest_ = key;
     }
 
-    static constexpr std::size_t max_keys = 16384;
+    /// All scans beyond `max_spans` share one span, which covers their whole bounds.
+    [[gnu::noinline]] std::size_t widen_last_span(std::string_view from, std::string_view to) {
+        if (spans_.size() == max_spans) spans_.push_back({std::string(from), std::string(to), true});
+        span& shared = spans_[max_spans];
+        if (from < shared.from) shared.from = from;
+        if (to.empty() || (!shared.to.empty() && to > shared.to)) shared.to = to;
+        return max_spans;
+    }
+
+    static constexpr std::size_t max_keys = 16384, max_spans = 16384;
 
     std::set<std::string, std::less<>> keys_;
     std::vector<span> spans_;
