@@ -89,14 +89,18 @@ class IndexBuilds(stage.Stage):
         with stage.Client(self.server) as writer, stage.Client(self.server) as builder, stage.Client(self.server) as other:
             writer("begin; delete from t where id = 1")
             self.assertEqual(builder("set lock_timeout = 50; create index concurrently on t (k); reset lock_timeout"), ["55P03"])
-            builder.send("create index concurrently on t (k)")
-            self.eventually(self.server, BUILDING, ["CREATE INDEX CONCURRENTLY"])
+            writer("rollback")
             (pid,) = other("select pg_backend_pid()")
-            other.send("alter table t add c int")
-            self.eventually(self.server, f"select cardinality(pg_blocking_pids({pid}))", ["1"])
-            self.sql(self.server, "delete from t where id = 2")
-            writer("commit")
-            self.assertEqual(builder.receive() + other.receive(), [])
+            for n, ddl in enumerate(("alter table t add c int", "grant select on t to public", "create view v as table t"), 1):
+                writer(f"begin; delete from t where id = {n}")
+                builder.send("create index concurrently on t (k)")
+                self.eventually(self.server, BUILDING, ["CREATE INDEX CONCURRENTLY"])
+                other.send(ddl)
+                self.eventually(self.server, f"select cardinality(pg_blocking_pids({pid}))", ["1"])
+                self.assertIn('index build on table "t"', "".join(self.sql(self.server, "table phantom.blocking")))
+                self.sql(self.server, f"delete from t where id = {n + 10}")
+                writer("commit")
+                self.assertEqual(builder.receive() + other.receive(), [])
 
 
 if __name__ == "__main__":

@@ -4,8 +4,8 @@
 #include <phantomdb/mvcc/staging/records.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
+#include <algorithm>
 #include <new>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,16 +15,26 @@ namespace phantomdb::mvcc {
 /// The applier records each batch before it becomes visible. Other threads call it only while applying is paused.
 class key_watch {
 public:
+    struct changes {
+        std::vector<std::string> keys;  ///< They are in no order, and may repeat.
+        std::string from, to;           ///< Any key in this range may have changed too. It is empty if `to` is.
+    };
+
+    /// `to` must not be empty.
     key_watch(std::string from, std::string to) : from_(std::move(from)), to_(std::move(to)) {}
 
     void record(storage::write_batch const& batch) noexcept {
         auto const add_key = [&](std::string_view key, auto...) {
             if (!is_complete_ || key < from_ || key >= to_) return;
-            bytes_ += keys_.emplace_back(key).size() + sizeof(std::string);
+            bytes_ += changes_.keys.emplace_back(key).size() + sizeof(std::string);
             if (bytes_ > most_bytes) lose_track();
         };
         auto const add_span = [&](std::string_view from, std::string_view to) {
-            if (from < to_ && (to.empty() || from_ < to)) lose_track();
+            from = std::max<std::string_view>(from, from_);
+            if (to.empty() || to > to_) to = to_;
+            if (from >= to) return;
+            if (changes_.to.empty() || from < changes_.from) changes_.from = from;
+            if (to > changes_.to) changes_.to = to;
         };
         try {
             batch.for_each(add_key, add_key, add_span);
@@ -36,19 +46,19 @@ public:
 
     void lose_track() noexcept { is_complete_ = false; }
 
-    /// Returns the keys since the last call, with repetitions, or nothing if any key may have changed.
-    std::optional<std::vector<std::string>> take() {
-        std::vector<std::string> keys = std::exchange(keys_, {});
+    /// Returns the changes since the last call.
+    changes take() {
+        if (!is_complete_) changes_ = {{}, from_, to_};
+        is_complete_ = true;
         bytes_ = 0;
-        if (!std::exchange(is_complete_, true)) return std::nullopt;
-        return keys;
+        return std::exchange(changes_, {});
     }
 
 private:
     static constexpr std::size_t most_bytes = std::size_t{8} << 20;
 
     std::string const from_, to_;
-    std::vector<std::string> keys_;
+    changes changes_;
     std::size_t bytes_ = 0;
     bool is_complete_ = true;
 };

@@ -280,6 +280,10 @@ std::string instance::shared_state::describe_key(std::string_view key) const {
     if (id == schema::catalog_records_id) return "definition of " + described_definition(*snapshot, key);
     if (id == schema::replication_slots_id) return "replication slots";
     if (id == schema::origins_and_epochs_id) return "replication origins";
+    if (id == schema::unfinished_indexes_id) {
+        auto const table = snapshot->table(storage::object_of(key.substr(schema::id_bytes)));
+        return table ? "index build on table \"" + table->name + "\"" : "an index build";
+    }
     if (id == schema::lock_names_id && key.size() == 2 * schema::id_bytes) {
         for (char byte : key.substr(schema::id_bytes)) id = id << 8 | static_cast<unsigned char>(byte);
         auto table = snapshot->table(id);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <phantomdb/schema/object_uses.hpp>
+#include <phantomdb/table/index/unfinished_indexes.hpp>
 #include <phantomdb/table/stored_catalog.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
@@ -106,7 +107,10 @@ private:
     /// we could wait for when we write rows.
     void lock_as_writer(schema::object_id table) {
         std::string const key = table_lock_key(table);
-        if (!transaction_.holds(key, mvcc::lock_mode::key_share)) transaction_.lock(key, mvcc::lock_mode::key_share);
+        if (transaction_.holds(key, mvcc::lock_mode::key_share)) return;
+        // A concurrent index build has the object's lock, and needs the table's lock at its end.
+        transaction_.lock(concurrent_build_lock_key(table), mvcc::lock_mode::key_share);
+        transaction_.lock(key, mvcc::lock_mode::key_share);
     }
 
     /// False where the transaction has had it.

@@ -2,7 +2,7 @@
 ///
 /// 1. The index is built from one snapshot, while a `key_watch` notes the rows that other transactions change.
 /// 2. Each round of catching up takes a newer snapshot, and replaces the entries of those rows.
-/// 3. When few rows are left, the build locks the table for the last round and the commit.
+/// 3. When few rows are left, or their number stops falling, the build locks the table for the last round and the commit.
 ///
 /// The index always matches one snapshot, so a duplicate is a real one. Writers never see an unfinished index, and a
 /// failed build leaves no invalid index behind.
@@ -28,9 +28,7 @@ public:
           build_(build),
           layout_(layout),
           index_(index),
-          from_(storage::object_prefix(layout.table->id)),
-          to_(storage::object_end(layout.table->id)),
-          watch_(from_, to_) {
+          watch_(storage::object_prefix(layout.table->id), storage::object_end(layout.table->id)) {
         auto const paused = session.shared.shard->pause_applying();
         session.transaction()->refresh_snapshot();
         indexed_ = session.transaction()->view();
@@ -52,7 +50,9 @@ public:
             return most;
         };
         for (auto const start = clock::now();;) {
-            for (std::size_t round = 0; catch_up_all() > few_rows && round < most_rounds; ++round) {
+            for (std::size_t round = 0, previous = SIZE_MAX; round < most_rounds; ++round) {
+                std::size_t const rows = catch_up_all();
+                if (rows <= few_rows || rows >= std::exchange(previous, rows)) break;
             }
             if (builds.front().try_lock(builds, std::chrono::duration_cast<milliseconds>(clock::now() - start))) break;
         }
@@ -91,12 +91,12 @@ private:
     std::size_t catch_up() {
         auto paused = session_.shared.shard->pause_applying();
         exec::sql_view const newest = session_.transaction()->latest_view();
-        auto keys = watch_.take();
+        mvcc::key_watch::changes changed = watch_.take();
         paused.unlock();
-        if (keys) {
-            std::ranges::sort(*keys);
-            keys->erase(std::unique(keys->begin(), keys->end()), keys->end());
-        }
+        std::vector<std::string>& keys = changed.keys;
+        std::erase_if(keys, [&](std::string const& key) { return changed.from <= key && key < changed.to; });
+        std::ranges::sort(keys);
+        keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
         std::size_t compared = 0, replaced = 0;
         // All old entries go first, because rows may have exchanged their unique keys.
         for (bool const adds : {false, true}) {
@@ -110,14 +110,12 @@ private:
                 else build_.remove(layout_, index_, {row.key, {values_.data(), nulls_.data()}});
                 if (++replaced % 2000 == 0) build_.flush();
             };
-            if (keys) {
-                for (std::string const& key : *keys) {
-                    if (auto const row = source.get(key)) visit({key, *row});
-                }
-            } else {
-                auto scan = source.scan(from_, to_);
-                for (storage::slice row; scan.next(row);) visit(row);
+            for (std::string const& key : keys) {
+                if (auto const row = source.get(key)) visit({key, *row});
             }
+            if (changed.to.empty()) continue;
+            auto scan = source.scan(changed.from, changed.to);
+            for (storage::slice row; scan.next(row);) visit(row);
         }
         indexed_ = newest;
         build_.flush();
@@ -128,7 +126,6 @@ private:
     index_build& build_;
     schema::table_layout const& layout_;
     std::size_t index_;
-    std::string const from_, to_;
     mvcc::key_watch watch_;
     exec::sql_view indexed_;
     milliseconds waited_{0};
