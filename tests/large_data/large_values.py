@@ -67,6 +67,8 @@ class LargeValues(stage.Stage):
         self.sql(server, "".join(f"insert into t values ({n}, 1, repeat('x', 2000000));" for n in range(250)))
         for rows in "t", "(select v from t order by k limit 250) s":
             self.assertEqual(self.sql(server, f"select sum(octet_length(v)) from {rows}"), ["500000000"])
+        upsert = "insert into t (id, v) select g, 'new' || g from generate_series(0, 249) g on conflict (id) do update set k = length(excluded.v)"
+        self.assertEqual(self.sql(server, f"{upsert} returning k, octet_length(v)"), [f"{len(f'new{n}')}|2000000" for n in range(250)])
 
 
 if __name__ == "__main__":

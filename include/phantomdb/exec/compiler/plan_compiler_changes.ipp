@@ -108,6 +108,17 @@ compiled plan_compiler::changing(node number) {
         }
         return layout;
     };
+    auto const repeats = [&] {
+        if (r.all) return repeated_row::refused;
+        auto const is_change = [](plan::plan_node const& other) {
+            return other.kind == operator_kind::insert || other.kind == operator_kind::update ||
+                   other.kind == operator_kind::erase;
+        };
+        plan::plan_node const& input = plan_.nodes[static_cast<std::size_t>(p.left)];
+        bool const is_single_pass = input.kind == operator_kind::table_scan && input.access == plan::access::full &&
+                                    std::ranges::count_if(plan_.nodes, is_change) == 1;
+        return is_single_pass ? repeated_row::impossible : repeated_row::skipped;
+    };
     auto target_offset = [&] { return static_cast<std::size_t>(child.layout.position(r.target, 0)); };
 
     switch (p.kind) {
@@ -154,7 +165,7 @@ compiled plan_compiler::changing(node number) {
                 return std::ranges::count(made.assigned, static_cast<std::size_t>(part.column)) != 0 ||
                        !made.rules.generated.empty();
             });
-            made.merges = r.all;
+            made.repeats = repeats();
             made.moves_rows |= made.layout->table->is_partitioned();
             if (r.reserves && made.rules.guards.empty()) made.reservable = reservation_rules(made.layout);
             made.child = std::move(child.run);
@@ -163,7 +174,7 @@ compiled plan_compiler::changing(node number) {
         case operator_kind::erase: {
             std::size_t offset = target_offset();
             return {erase_type(erase_rows{std::move(child.run), layout_of_table(), offset, recheck_of(r, child.layout),
-                                          r.all, guards_after(0)},
+                                          repeats(), guards_after(0)},
                                number),
                     changed_layout()};
         }

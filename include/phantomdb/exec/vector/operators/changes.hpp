@@ -149,11 +149,17 @@ struct insert_rows {
         std::size_t width = rules.types.size();
         row_copy& row = scratch;
         storage::key_set touched;
+        arena conflicting_rows;
         flow_signal signal = child.run(context, [&](chunk& unit) {
             values.prepare(context, unit);
             if (takes_locks_in_batches(writer.transaction())) rehearse(writer, unit);
             chunk_builder& out = built.room_for(unit, types, whole);
             for (std::size_t i = 0; i < unit.count; ++i) {
+                if (conflicting_rows.reserved() > mvcc::most_joined_bytes) [[unlikely]] {
+                    if (out.size() != 0 && sink(out.take()) == flow_signal::stop) return flow_signal::stop;
+                    out.clear();
+                    conflicting_rows = arena();
+                }
                 auto cells = values.get(unit.row(i));
                 for (std::size_t c = 0; c < width; ++c) out.put(c, cells[c]);
                 if (!passes_triggers(context, *layout, {}, nullptr, row, out, 0)) continue;
@@ -162,7 +168,7 @@ struct insert_rows {
                 if (conflict.action != query::conflict_action::fail) {
                     if (auto rival = find_conflict(writer, row)) {
                         if (conflict.action == query::conflict_action::update) {
-                            if (!resolve(context, *rival, row, out, touched)) continue;
+                            if (!resolve(context, *rival, row, out, touched, conflicting_rows)) continue;
                             if (marks_updates) out.put(width, datum{context.call.memory.copy(rival->row_key)});
                             finish_row(context, out);
                         } else {
@@ -218,9 +224,9 @@ private:
         out.next_row();
     }
 
-    /// DO UPDATE on the row in the way. False where its WHERE says no.
+    /// DO UPDATE on the row in the way. False where its WHERE says no. The row in `out` borrows from `memory`.
     bool resolve(dynamic_context& context, table_writer::conflict const& rival, row_copy const& proposed,
-                 chunk_builder& out, storage::key_set& touched) {
+                 chunk_builder& out, storage::key_set& touched, arena& memory) {
         if (touched.contains(rival.row_key) || is_written_by_other_part(context.shared, rival.row_key)) {
             throw error(errc::cardinality_violation, "ON CONFLICT DO UPDATE command cannot affect row a second time")
                 .with_hint(
@@ -232,8 +238,8 @@ private:
         if (!stored) throw error(errc::serialization_failure, "could not serialize access due to concurrent delete");
         std::optional<partition_writer> partitions;
         if (layout->table->is_partitioned()) partitions.emplace(writer, layout->table->id);
-        std::string_view bytes = context.call.memory.copy(*stored);
-        if (partitions) bytes = context.call.memory.copy(partitions->in_root_format(rival.row_key, bytes));
+        std::string_view bytes = memory.copy(*stored);
+        if (partitions) bytes = memory.copy(partitions->in_root_format(rival.row_key, bytes));
         row_copy before;
         layout->decode(bytes, before.values, before.nulls);
 
@@ -285,10 +291,16 @@ private:
     }
 };
 
-/// UPDATE and DELETE pass over a row that the statement has changed already; MERGE fails with 21000.
-inline bool is_first_change(dynamic_context& context, std::string_view key, bool merges) {
-    if (context.shared.changed.insert(key, context.spill())) return true;
-    if (!merges) return false;
+/// What happens when a statement meets a row that it has changed already.
+enum class repeated_row : std::uint8_t {
+    impossible,  ///< The plan meets each row once, so the keys are not recorded.
+    skipped,     ///< UPDATE and DELETE pass over it.
+    refused      ///< MERGE throws `cardinality_violation`.
+};
+
+inline bool is_first_change(dynamic_context& context, std::string_view key, repeated_row repeats) {
+    if (repeats == repeated_row::impossible || context.shared.changed.insert(key, context.spill())) return true;
+    if (repeats == repeated_row::skipped) return false;
     throw error(errc::cardinality_violation, "MERGE command cannot affect row a second time")
         .with_hint("Ensure that not more than one source row matches any one target row.");
 }
@@ -303,7 +315,7 @@ struct update_rows {
     row_rules rules;
     std::vector<sql_type> types;  ///< of the child's columns
     row_recheck recheck;
-    bool merges = false;
+    repeated_row repeats = repeated_row::skipped;
     bool moves_rows = false;                         ///< It assigns to the primary key, or the table is partitioned.
     std::shared_ptr<worst_case const> reservable{};  ///< null unless it only adds to reservable columns
     new_rows built{};
@@ -323,7 +335,7 @@ struct update_rows {
             chunk_builder& out = built.room_for(unit, types, whole);
             for (std::size_t i = 0; i < unit.count; ++i) {
                 chunk_row const row{&unit, unit.row(i)};
-                if (!is_first_change(context, key_of(row), merges)) continue;
+                if (!is_first_change(context, key_of(row), repeats)) continue;
                 stage(row, saved.empty() ? values.get(row.number) : std::span(saved).subspan(i * values.size()), out);
                 rules.guards.require(context, guard_phase::old_row, *layout->table, before.reference());
                 bool is_checked = false;
@@ -421,7 +433,7 @@ struct erase_rows {
     std::shared_ptr<schema::table_layout const> layout;
     std::size_t offset;
     row_recheck recheck;
-    bool merges = false;
+    repeated_row repeats = repeated_row::skipped;
     row_guards guards{};
     row_copy before{};
 
@@ -433,7 +445,7 @@ struct erase_rows {
         row_claim claim(context, recheck, "deleted");
         auto const erase = [&](chunk_row row) -> std::optional<chunk_row> {
             std::string_view const key = row.at(offset + width).value.t;
-            if (!is_first_change(context, key, merges)) return std::nullopt;
+            if (!is_first_change(context, key, repeats)) return std::nullopt;
             if (!guards.empty()) {
                 before.take(*row.rows, row.number, offset, width);
                 guards.require(context, guard_phase::old_row, *layout->table, before.reference());
