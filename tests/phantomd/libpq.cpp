@@ -158,6 +158,15 @@ TEST_CASE_METHOD(fixture, "pg_terminate_backend ends an idle session and a busy 
     }
 }
 
+TEST_CASE_METHOD(fixture, "pg_terminate_backend with a timeout returns after the session has ended") {
+    sql_client victim(server.connection());
+    REQUIRE(victim.query("select pg_advisory_lock(7)").ok());
+    std::string const id = std::to_string(PQbackendPID(victim.handle()));
+    CHECK(client.query("select pg_terminate_backend(" + id + ", 600000)").value() == "t");
+    CHECK(client.query("select count(*) from pg_stat_activity where pid = " + id).value() == "0");
+    CHECK(client.query("select pg_try_advisory_lock(7)").value() == "t");
+}
+
 TEST_CASE_METHOD(fixture, "a large result streams row by row, and may be left in the middle") {
     REQUIRE(PQsendQuery(client.handle(), "select a, repeat('x', 100) from generate_series(1, 300000) as g(a)") == 1);
     REQUIRE(PQsetSingleRowMode(client.handle()) == 1);

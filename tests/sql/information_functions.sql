@@ -77,3 +77,14 @@ update words set b = null returning n;
 select pg_get_triggerdef(oid), tgfoid::regproc from pg_trigger where tgname = 'unchanged';
 create trigger misplaced after insert on words execute function suppress_redundant_updates_trigger();
 insert into words default values;
+select array_to_json(a, true), array_to_json(a, false), array_to_json(a, null)
+    from (values ('{}'::text[]), ('{"a,\\","b\",["}'), ('{{a,b},{c,NULL}}'), (null)) v (a);
+select array_to_json(array[row(1, 'a'), row(2, 'b')], true), array_to_json(array['{"a": 1, "b": 2}', '"c,"']::json[], true);
+select e, length('\xc3a461'::bytea, e) from unnest('{UTF8,LATIN1,SQL_ASCII,NULL}'::name[]) e;
+select length('\xc3'::bytea, 'UTF8');
+select length('\x81'::bytea, 'WIN1252');
+select length('a'::bytea, 'none');
+select pg_tablespace_size('pg_default') > 0, pg_tablespace_size(1663) > 0, pg_tablespace_size(null::name);
+select pg_tablespace_size('nowhere');
+select pg_terminate_backend(2000000000, 10), pg_terminate_backend(2000000000, null);
+select pg_terminate_backend(2000000000, -1);

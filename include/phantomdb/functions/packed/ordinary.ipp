@@ -1,6 +1,7 @@
 /// @file Defines functions on ordinary types that SQL alone has.
 #pragma once
 
+#include <phantomdb/functions/json_build.hpp>
 #include <phantomdb/functions/packed/document_assignment.hpp>
 #include <phantomdb/functions/packed/registry.hpp>
 #include <phantomdb/functions/pattern.hpp>
@@ -49,6 +50,32 @@ std::string in_other_encoding(std::string_view bytes, std::string_view from, std
     std::string const text = source->conversion ? source->conversion->decode(bytes) : std::string(bytes);
     check_utf8(text);
     return destination->conversion ? destination->conversion->encode(text) : text;
+}
+
+std::int64_t characters_in_encoding(std::string_view bytes, std::string_view name) {
+    auto const encoding = find_encoding(name);
+    if (!encoding) throw error(errc::invalid_parameter_value, "invalid encoding name " + in_quotes(name));
+    if (encoding->name != "UTF8" && bytes.find('\0') == bytes.npos)  // All other encodings have one byte a character.
+        return std::ssize(bytes);
+    return std::ranges::count_if(in_other_encoding(bytes, name, "UTF8"), [](char c) { return (c & 0xc0) != 0x80; });
+}
+
+/// Starts a new line after each element of the outermost JSON array.
+std::string with_line_feeds(std::string_view json) {
+    std::string out;
+    int depth = 0;
+    bool is_in_string = false;
+    for (std::size_t i = 0; i < json.size(); ++i) {
+        char const c = json[i];
+        out += c;
+        if (c == '"') is_in_string = !is_in_string;
+        else if (is_in_string && c == '\\') out += json[++i];
+        if (is_in_string) continue;
+        if (c == '[' || c == '{') ++depth;
+        else if (c == ']' || c == '}') --depth;
+        else if (c == ',' && depth == 1) out += "\n ";
+    }
+    return out;
 }
 
 /// Of one array of pairs, or one of keys and one of values.
@@ -159,6 +186,12 @@ void add_ordinary(registry& all) {
                               [](call in) { return in_other_encoding(in.bytes(0), "UTF8", in.bytes(1)); });
     all.add<registry::stable>("convert", {bytea, name, name}, bytea,
                               [](call in) { return in_other_encoding(in.bytes(0), in.bytes(1), in.bytes(2)); });
+    all.add<registry::stable>("length", {bytea, name}, type_id::int4,
+                              [](call in) { return characters_in_encoding(in.bytes(0), in.bytes(1)); });
+    all.add<registry::stable>("array_to_json", {any_array, truth}, type_id::json, [](call in) {
+        std::string_view const json = exec::functions::to_json(in.context, in.arguments);
+        return in.integer(1) != 0 ? with_line_feeds(json) : std::string(json);
+    });
     auto const object = [](call in) { return json_of_text_arrays(in); };
     all.add("json_object", {texts}, type_id::json, object);
     all.add("json_object", {texts, texts}, type_id::json, object);
@@ -187,6 +220,9 @@ void add_ordinary(registry& all) {
     all.add<function_signature::volatile_>("timeofday", {}, text, [](call in) {
         return in.ask(function_id::timestamptz_to_char,
                       {datum{in.context.clock()}, datum{std::string_view("Dy Mon DD HH24:MI:SS.US YYYY TZ")}});
+    });
+    all.add<function_signature::volatile_>("pg_terminate_backend", {type_id::int4, type_id::int8}, truth, [](call in) {
+        return in.ask(function_id::pg_terminate_backend, {in[0], in[1]});
     });
     all.add("phantom_name_like", {text, text}, truth,
             [](call in) { return is_catalog_name_like(in.bytes(0), in.bytes(1)); });

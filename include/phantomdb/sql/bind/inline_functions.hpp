@@ -104,6 +104,8 @@ inline constexpr inline_function inline_functions[] = {
     {"pg_get_keywords", {}, "", keyword_query},
     {"pg_get_catalog_foreign_keys", {}, "", catalog_key_query},
     {"pg_settings_get_flags", {"text"}, "_text", "phantom_setting_flags(arg1)"},
+    {"pg_tablespace_size", {"name"}, "int8", R"(pg_tablespace_size(coalesce((select oid from pg_tablespace where spcname = arg1),
+        phantom_raise('42704', 'tablespace "' || arg1 || '" does not exist')::oid)))"},
     {"pg_tablespace_size", {"oid"}, "int8", "case arg1 when 1663 then (select sum(pg_database_size(oid)) from pg_database) when 1664 then 0 end"},
 
     // ---- advisory locks by two numbers; the constant keeps (0, 1) apart from the lock 1 ----

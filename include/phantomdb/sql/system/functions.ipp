@@ -93,7 +93,7 @@ public:
 
             case function_id::pg_backend_pid: return number(session_.number);
             case function_id::pg_cancel_backend: return interrupt(mvcc::interrupt_reason::user_request);
-            case function_id::pg_terminate_backend: return interrupt(mvcc::interrupt_reason::shutdown);
+            case function_id::pg_terminate_backend: return terminate_backend(arguments_.size() > 1 ? integer(1) : 0);
 
             case function_id::pg_is_in_recovery: return boolean(session_.follows);
 
@@ -246,6 +246,27 @@ private:
         require_right_to_interrupt(found->second.role, why == mvcc::interrupt_reason::shutdown);
         found->second.core->interrupt(why);
         return boolean(true);
+    }
+
+    /// With a timeout, it returns whether the session has ended within that time.
+    nullable_datum terminate_backend(std::int64_t timeout_ms) {
+        if (timeout_ms < 0) throw error(errc::numeric_value_out_of_range, "\"timeout\" must not be negative");
+        nullable_datum const is_signaled = interrupt(mvcc::interrupt_reason::shutdown);
+        if (timeout_ms == 0 || is_signaled.value.i == 0) return is_signaled;
+        auto const is_running = [&] {
+            std::lock_guard const hold(session_.shared.sessions_mutex);
+            return session_.shared.sessions.contains(static_cast<std::int32_t>(integer(0)));
+        };
+        auto const start = std::chrono::steady_clock::now();
+        for (; is_running(); std::this_thread::sleep_for(std::chrono::milliseconds(1))) {
+            caller_.check_interrupts();
+            if ((std::chrono::steady_clock::now() - start) / std::chrono::milliseconds(1) < timeout_ms) continue;
+            session_.note(severity::warning, errc::warning,
+                          "backend with PID " + std::to_string(integer(0)) + " did not terminate within " +
+                              std::to_string(timeout_ms) + (timeout_ms == 1 ? " millisecond" : " milliseconds"));
+            return boolean(false);
+        }
+        return is_signaled;
     }
 
     void require_right_to_interrupt(schema::object_id whose, bool ends) const {
