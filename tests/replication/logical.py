@@ -293,7 +293,8 @@ class Logical(Stage):
         subscription = f"create subscription s connection 'host=127.0.0.1 port={server.port}' publication p with (enabled = false)"
         self.sql(server, f"create role reader superuser; set role reader; {subscription}")
         self.refused(server, "drop owned by reader; drop role reader", "2BP01")
-        self.sql(server, "reassign owned by reader to postgres; drop role reader")
+        self.sql(server, "create database other")
+        self.sql(server, "reassign owned by reader to postgres; drop role reader", database="other")
 
     def test_pg_recvlogical_resumes_after_a_kill(self):
         server = self.start("a")

@@ -13,3 +13,10 @@ select pubname, pubowner::regrole from pg_publication;
 drop owned by next_publisher;
 select count(*), to_regclass('news') from pg_publication;
 drop role next_publisher;
+-- A superuser may give a publication for all tables to any role.
+create role last_publisher;
+create publication everything for all tables;
+alter publication everything owner to last_publisher;
+select pubname, pubowner::regrole from pg_publication;
+drop owned by last_publisher;
+drop role last_publisher;

@@ -50,6 +50,8 @@ class replication_statement {
 public:
     replication_statement(session_context& session, ast node, std::string_view text)
         : session_(session), node_(node), text_(text), database_(*session.edit().now().database(session.database)) {}
+    replication_statement(session_context& session, schema::object_id database)
+        : session_(session), database_(*session.edit().now().database(database)) {}
 
     void create_publication() {
         std::string const name(node_.text("pubname"));
@@ -153,7 +155,7 @@ public:
                 has_changed = true;
             }
         };
-        reassign(publications(), true);
+        if (database_.id == session_.database) reassign(publications(), true);
         reassign(subscriptions(), false);
         if (has_changed) session_.edit().put(database_);
     }
@@ -165,7 +167,7 @@ public:
 
     void give_to(schema::object_id new_owner, std::string_view name, bool is_publication) {
         auto const owner = session_.edit().now().role(new_owner);
-        bool const needs_superuser = !is_publication || own_publication(name).all_tables;
+        bool const needs_superuser = !is_publication || (own_publication(name).all_tables && !session_.is_superuser());
         std::uint32_t& stored = is_publication ? own_publication(name).owner : own_subscription(name).owner;
         require_membership(session_, owner->id);
         if (is_publication && stored != owner->id && !session_.is_superuser()) {
@@ -423,7 +425,10 @@ std::string define_replication(session_context& session, ast node, std::string_v
 }
 
 void reassign_replication(session_context& session, schema::object_id owner, schema::object_id new_owner) {
-    replication_statement(session, {}, {}).reassign_owned(owner, new_owner);
+    std::vector<schema::object_id> databases;  // As in PostgreSQL, subscriptions are shared objects.
+    for (auto const& entry : session.edit().now().databases()) databases.push_back(entry.first);
+    for (schema::object_id const database : databases)
+        replication_statement(session, database).reassign_owned(owner, new_owner);
 }
 
 void drop_owned_publications(session_context& session, schema::object_id owner) {
