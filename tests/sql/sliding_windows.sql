@@ -30,3 +30,9 @@ select id, sum(n) over w, avg(i) over w, min(t) over w, count(*) over w
 from m window w as (order by id rows between 2 preceding and 7 preceding) order by id;
 select id, sum(n) over w, avg(i) over w, min(t) over w, count(*) over w
 from m window w as (order by id rows between 5 preceding and 5 following exclude current row) order by id;
+-- FILTER protects the arguments of its aggregate.
+select x, sum(6 / x) filter (where x <> 0) over (order by x), max(repeat('a', 6 / x)) filter (where x <> 0) over (),
+    count(1 / (x - x)) filter (where x > 9) over () from generate_series(0, 3) x order by x;
+select x, ntile(x) over (order by x), ntile(null) over () from generate_series(2, 6) x order by x;
+select ntile(0) over ();
+select nth_value(1, 0) over ();

@@ -97,10 +97,12 @@ nullable_datum window_function_value(query::window_function function, window_pos
         case percent_rank: return ratio(at.peers.first, std::max<std::size_t>(size - 1, 1));
         case cume_dist: return ratio(at.peers.end, size);
         case ntile: {
-            nullable_datum const buckets = argument(row, 0);
+            nullable_datum const buckets = argument(0, 0);  // PostgreSQL reads it once for each partition.
+            if (buckets.null && !argument(row, 0).null)
+                raise(errc::feature_not_supported,
+                      "an argument of ntile that is NULL for only some rows is not supported");
             if (buckets.null) return {};
-            if (buckets.value.i <= 0)
-                raise(errc::invalid_parameter_value, "argument of ntile must be greater than zero");
+            if (buckets.value.i <= 0) raise(sqlstate{"22014"}, "argument of ntile must be greater than zero");
             auto const count = static_cast<std::size_t>(buckets.value.i);
             std::size_t const width = size / count, larger = size % count, in_larger = larger * (width + 1);
             return number(row < in_larger ? row / (width + 1) + 1 : larger + (row - in_larger) / width + 1);
@@ -123,8 +125,7 @@ nullable_datum window_function_value(query::window_function function, window_pos
         case nth_value: {
             nullable_datum const nth = argument(row, 1);
             if (nth.null) return {};
-            if (nth.value.i <= 0)
-                raise(errc::invalid_parameter_value, "argument of nth_value must be greater than zero");
+            if (nth.value.i <= 0) raise(sqlstate{"22016"}, "argument of nth_value must be greater than zero");
             return in_frame(static_cast<std::size_t>(nth.value.i) - 1);
         }
         case no_function: break;

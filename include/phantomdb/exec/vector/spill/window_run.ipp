@@ -83,6 +83,7 @@ private:
         plan_.partition.prepare(context_, unit);
         for (chunk_flow::order_reader* const reader : key_readers_) reader->prepare(context_, unit);
         std::vector<kernel_input> inputs(key_readers_.size());
+        std::vector<datum const*> filter_of(types_.size());  // An argument exists only for rows that pass its FILTER.
         for (call_state& state : calls_) {
             chunk passing = unit;
             if (state.call.filtered) {
@@ -91,8 +92,11 @@ private:
                 for (std::size_t i = 0; i < passing.count; ++i) state.passes[passing.row(i)].i = 1;
                 inputs.push_back({state.passes.data()});
             }
-            state.call.arguments.prepare(context_, unit);
-            inputs.insert(inputs.end(), state.call.arguments.inputs().begin(), state.call.arguments.inputs().end());
+            if (passing.count != 0) state.call.arguments.prepare(context_, passing);
+            for (std::size_t i = 0; i < state.call.arguments.size(); ++i) {
+                if (state.call.filtered) filter_of[inputs.size()] = state.passes.data();
+                inputs.push_back(passing.count != 0 ? state.call.arguments.inputs()[i] : kernel_input());
+            }
         }
         inputs.insert(inputs.end(), unit.columns.begin(), unit.columns.end());
         std::array<std::string, 3> keys;
@@ -104,8 +108,10 @@ private:
                 keys[i].clear();
                 key_readers_[i]->append(context_, keys[i], row);
             }
-            auto const cell_of = [&](std::size_t i) {
-                return i < key_readers_.size() ? datum{std::string_view(keys[i])} : cell_at(inputs[i], row.number);
+            auto const cell_of = [&](std::size_t i) -> nullable_datum {
+                if (i < key_readers_.size()) return datum{std::string_view(keys[i])};
+                if (filter_of[i] != nullptr && filter_of[i][row.number].i == 0) return {};
+                return cell_at(inputs[i], row.number);
             };
             sorted_.add(sort_key += keys[0], encoder.encode(cell_of));
         });
