@@ -3,6 +3,7 @@
 import json
 import pathlib
 import re
+import resource
 
 import stage
 
@@ -30,6 +31,7 @@ QUERIES = [
         for outer, inner in ("ab", "ba")
     ),
     "select count(*), sum(a.n + b.id) from a join b using (k)",
+    "select min(a.n) filter (where a.n >= 100), max(a.n) filter (where a.n < 4000) from a join b using (k)",
     "select a.id % 7, count(*), count(c.t) from a join b using (k) left join b c on c.t = a.t group by 1 order by 1",
     "select a.id, b.t from a left join b on b.k > a.k + 5000 where a.id < 9",
     "select id, t not in (select t from b), k in (select k from b) from a",
@@ -80,6 +82,27 @@ class Operators(stage.Stage):
                 self.assertEqual(list(self.folder.glob("server/data/temp/*")), [])
             self.assertEqual(client("commit; select count(*) from b; select count(*) from a where k = 0"), ["10999", "1"])
 
+    def test_ntile_refuses_an_argument_that_starts_as_null(self):
+        self.refused(self.start("server"), "select ntile(nullif(x, 1)) over (order by x) from generate_series(1, 2) x", "0A000")
+
+    def test_the_limit_of_a_function_ends_with_its_call(self):
+        server = self.loaded()
+        body = "returns int language plpgsql set temp_file_limit = {} as 'begin return (select count(*) from b); end'"
+        self.sql(server, f"create function unlimited() {body.format(-1)}; create function limited() {body.format(0)}")
+        query = "set phantomdb.operator_memory = 16; set temp_file_limit = {}; select count(distinct t) from a where (select {}()) > 0"
+        self.refused(server, query.format(0, "unlimited"), "53400")
+        self.assertEqual(self.sql(server, query.format(-1, "limited")), ["6999"])
+
+    def test_temporary_files_leave_descriptors_for_the_wal(self):
+        server = self.loaded()
+        resource.prlimit(server.process.pid, resource.RLIMIT_NOFILE, (200, 200))
+        with stage.Client(server) as client:
+            client("set phantomdb.operator_memory = 1")
+            cursors = "; ".join(f"declare c{i} cursor with hold for select generate_series(1, 100)" for i in range(200))
+            self.assertEqual(client(cursors), ["53400"] * 100)
+            self.sql(server, "checkpoint; delete from b where id = 1; checkpoint")
+            self.assertEqual(client("close all; select count(distinct t) from b"), ["10999"])
+
     def test_spills_are_reported(self):
         server = self.loaded()
         explain = "set phantomdb.operator_memory = 64; set log_temp_files = 0; explain (analyze, buffers, format {}) table a order by t"
@@ -99,6 +122,7 @@ class Operators(stage.Stage):
             "select count(t) from (select t from big order by t offset 0) s",
             "select count(*) from big a join big b using (t)",
             "select count(distinct t) from big",
+            "select 10 * count(m) from (select max(repeat(t, 8)) m from big where id % 10 = 0 group by id + 0) s",
             "select max(n) from (select row_number() over (order by t) n from big) s",
             "with c as materialized (table big) select count(t) from c",
             "alter table big alter k type text; update big set k = 'new'; select count(*) from big where k = 'new'",

@@ -17,6 +17,9 @@ inline row_demand demand_on(query::query_view const& query, plan::plan_view cons
     bool is_consumed = false, needs_order = false;
     auto const is_order_free = [&](query::node call) {
         query::expression const& e = query.expressions[call];
+        // Equal values can be written differently, as 1.0 and 1.00 or 0 and -0 are.
+        std::string_view const name = signature_of(e.aggregate).name;
+        if ((name == "min" || name == "max") && physical_of(e.type.id) != physical::integer) return false;
         return e.type.id != type_id::interval && physical_of(e.type.id) != physical::text &&
                merges_exactly(e.aggregate);
     };

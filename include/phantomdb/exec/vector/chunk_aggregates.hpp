@@ -5,6 +5,7 @@
 #include <phantomdb/exec/vector/spill/aggregate_input.hpp>
 #include <phantomdb/functions/aggregate.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <new>
@@ -61,7 +62,10 @@ struct chunk_aggregates {
         /// Returns the memory that the states may need for their next step of growth.
         std::size_t peak_bytes() const {
             std::size_t bytes = collected_bytes_;
-            for (column const& c : columns_) bytes += size_ * (2 * c.stride + (c.kernel->destroy != nullptr ? 32 : 0));
+            for (column const& c : columns_) {
+                bytes += size_ * (2 * c.stride + (c.kernel->destroy != nullptr ? 32 : 0));
+                bytes += 2 * std::min(c.text.total, size_ * c.text.longest);
+            }
             return bytes;
         }
 
@@ -95,11 +99,15 @@ struct chunk_aggregates {
         }
 
     private:
+        struct text_bytes {
+            std::size_t total = 0, longest = 0;
+        };
         struct column {
             aggregate_kernel const* kernel = nullptr;
             std::size_t stride = 0, room = 0;
             std::unique_ptr<std::byte[], detail::release_states> bytes;
             std::unique_ptr<aggregate_input> input;  // Only a call with DISTINCT or ORDER BY has one.
+            text_bytes text;  // Only `min` and `max` use it, which keep one value for each group.
 
             std::byte* at(std::size_t n) { return bytes.get() + n * stride; }
             void enlarge(std::size_t used, std::size_t least) {
@@ -121,7 +129,7 @@ struct chunk_aggregates {
                 call.filter.narrow(context, rows);
                 if (rows.count == 0) continue;
                 call.arguments.prepare(context, rows);
-                if (call.collects && groups != nullptr) count_collected(call, rows);
+                if (c.kernel->destroy != nullptr && groups != nullptr) count_retained(call, rows, c.text);
                 aggregate_rows const work{call.arguments.inputs(), rows.selection, rows.count,
                                           c.bytes.get(),           c.stride,       groups};
                 if (!call.distinct && !call.order) {
@@ -135,13 +143,21 @@ struct chunk_aggregates {
             }
         }
 
-        /// Estimates what an aggregate such as `string_agg` keeps outside of its states.
-        void count_collected(chunk_aggregate const& call, chunk const& rows) {
+        /// Estimates what an aggregate such as `string_agg` or `max` keeps outside of its states.
+        void count_retained(chunk_aggregate const& call, chunk const& rows, text_bytes& candidates) {
+            text_bytes added;
             for (std::size_t k = 0; k < call.argument_types.size(); ++k) {
-                nullable_datum const sample = cell_at(call.arguments.inputs()[k], rows.row(0));
-                bool const is_text = !sample.null && physical_of(call.argument_types[k].id) == physical::text;
-                collected_bytes_ += rows.count * 2 * (sizeof(datum) + (is_text ? sample.value.t.size() : 0));
+                if (physical_of(call.argument_types[k].id) != physical::text) continue;
+                for (std::size_t i = 0; i < rows.count; ++i) {
+                    nullable_datum const cell = cell_at(call.arguments.inputs()[k], rows.row(i));
+                    if (cell.null) continue;
+                    added.total += cell.value.t.size();
+                    added.longest = std::max(added.longest, cell.value.t.size());
+                }
             }
+            if (call.collects)
+                collected_bytes_ += 2 * (rows.count * call.argument_types.size() * sizeof(datum) + added.total);
+            else candidates = {candidates.total + added.total, std::max(candidates.longest, added.longest)};
         }
 
         void finish_ordered(dynamic_context& context) {

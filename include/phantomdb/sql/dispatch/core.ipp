@@ -47,7 +47,7 @@ error out_of_memory_error(session_core const& session) {
                                  session.shared.shard->store_statistics().memory_bytes >> 20,
                                  storage::memory_budget::granted_bytes() >> 20))
         .with_hint(
-            "Some data cannot spill to disk, such as one large value or the queue of AFTER triggers. Do less in one "
+            "Some data cannot spill to disk, such as one large value or the state of array_agg. Do less in one "
             "statement, or raise phantomdb.query_memory.");
 }
 

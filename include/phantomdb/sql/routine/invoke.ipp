@@ -60,6 +60,11 @@ void routine_surroundings::restore() noexcept {
         }
     } catch (std::exception const&) {  // then they end with the transaction
     }
+    // The statements of the routine have applied its settings, and the caller's statement continues.
+    if (auto const& now = session_.settings.active(); session_.spill && !settings_before_.empty()) {
+        session_.spill->configure(now.work_memory_kb, now.operator_memory_kb, now.temp_file_limit_kb,
+                                  now.logged_temp_file_kb);
+    }
     if (role_before_ == 0) return;
     session_.role = role_before_;
     session_.facts.user.swap(user_before_);

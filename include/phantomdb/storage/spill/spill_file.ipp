@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/env/open_files.hpp>
 #include <phantomdb/storage/spill/spill_file.hpp>
 
 namespace phantomdb::storage {
@@ -10,6 +11,20 @@ namespace {
 std::uint64_t extent_capacity(std::uint64_t bytes) {
     std::uint64_t const unit = bytes < 4096 ? 64 : 4096;
     return (bytes + unit - 1) / unit * unit;
+}
+
+constinit std::atomic<std::int64_t> open_spill_files{0};
+
+/// Half of the descriptors stay free, because the WAL stops for good if it cannot open its next segment.
+std::unique_ptr<spill_space::file> create_counted_file(spill_space& space) {
+    if (std::int64_t const most = env::most_open_files() / 2; open_spill_files >= most) {
+        throw error(sqlstate{"53400"}, "too many temporary files are open")
+            .with_detail("The limit is " + std::to_string(most) + ", which is half of the limit on open files.")
+            .with_hint("Close cursors that are no longer needed, or raise the limit with ulimit -n.");
+    }
+    auto file = space.create();
+    ++open_spill_files;
+    return file;
 }
 
 }  // namespace
@@ -27,11 +42,13 @@ void spill_extent::read(std::size_t offset, std::size_t bytes, std::string& out)
     if (file_->file_->read(offset_ + offset, out) != bytes) throw_damaged_spill_file();
 }
 
-spill_file::spill_file(spill_account& account) : account_(account.shared_from_this()), file_(account.space.create()) {
+spill_file::spill_file(spill_account& account)
+    : account_(account.shared_from_this()), file_(create_counted_file(account.space)) {
     ++account.files_created;
 }
 
 spill_file::~spill_file() {
+    --open_spill_files;
     account_->file_bytes -= end_;
     try {
         if (account_->on_removal) account_->on_removal(file_->path(), end_);
