@@ -5,7 +5,9 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
+import os
 import pathlib
+import tempfile
 import threading
 import time
 from collections.abc import Iterator, Sequence
@@ -23,6 +25,18 @@ def peak_mb(pid: int) -> int:
     return next(int(line.split()[1]) for line in lines if line.startswith("VmHWM")) // 1024
 
 
+def await_idle_disk(folder: pathlib.Path) -> None:
+    """Returns after five seconds without a slow sync, or after a minute. The system may still be busy with the last step."""
+    with tempfile.TemporaryFile(dir=folder, buffering=0) as probe:
+        start = idle_since = time.monotonic()
+        while (before := time.monotonic()) < min(idle_since + 5, start + 60):
+            probe.write(b"x")
+            os.fdatasync(probe.fileno())
+            time.sleep(0.02)
+            if time.monotonic() - before > 0.07:
+                idle_since = time.monotonic()
+
+
 def longest_wait_s(address: str, done: threading.Event) -> float:
     longest = 0.0
     with psycopg.connect(address, autocommit=True) as connection:
@@ -36,10 +50,11 @@ def longest_wait_s(address: str, done: threading.Event) -> float:
 
 @dataclasses.dataclass
 class Observer:
-    """`pids` are the processes whose memory counts."""
+    """`pids` are the processes whose memory counts, and `folder` is on their disk."""
 
     server: Server
     pids: Sequence[int]
+    folder: pathlib.Path
 
     def __post_init__(self) -> None:
         self.server.ask("create table if not exists bystander as select 0 as n")
@@ -47,6 +62,7 @@ class Observer:
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
         """Prints a row of the table that HEADER begins."""
+        await_idle_disk(self.folder)
         for pid in self.pids:
             pathlib.Path(f"/proc/{pid}/clear_refs").write_text("5")  # This resets the peak.
         done = threading.Event()

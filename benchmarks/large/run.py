@@ -71,7 +71,7 @@ def run_tpch(options: Options, folder: pathlib.Path) -> None:
     os.sync()
     print(HEADER)
     with started(options, folder / "limited", *LIMITED) as server:
-        observer = Observer(server, [server.pid])
+        observer = Observer(server, [server.pid], folder)
         with observer.step(f"COPY of scale {scale:g}"):
             tpch.load(options.build, folder, scale, server)
         with observer.step("Three indexes and ANALYZE"):
@@ -107,7 +107,7 @@ def copy_gigabytes(observer: Observer, name: str, gigabytes: float) -> None:
 
 def run_copy(options: Options, folder: pathlib.Path) -> None:
     with started(options, folder, *LIMITED) as server:
-        copy_gigabytes(Observer(server, [server.pid]), "on one server", 6 * options.scale)
+        copy_gigabytes(Observer(server, [server.pid], folder), "on one server", 6 * options.scale)
 
 
 def run_cluster(options: Options, folder: pathlib.Path) -> None:
@@ -115,7 +115,7 @@ def run_cluster(options: Options, folder: pathlib.Path) -> None:
         processes = harness.cluster(options.phantomd, folder, *LIMITED, fsync=True)
         nodes = [stack.enter_context(servers.connected(servers.PHANTOMD, process)) for process in processes]
         leader = next(node for node in nodes if node.ask("select pg_is_in_recovery()") == [(False,)])
-        copy_gigabytes(Observer(leader, [node.pid for node in nodes]), "on three nodes", 2 * options.scale)
+        copy_gigabytes(Observer(leader, [node.pid for node in nodes], folder), "on three nodes", 2 * options.scale)
 
 
 def growth_times(server: Server, rows: int) -> Iterator[tuple[str, float]]:
