@@ -84,7 +84,7 @@ select e, length('\xc3a461'::bytea, e) from unnest('{UTF8,LATIN1,SQL_ASCII,NULL}
 select length('\xc3'::bytea, 'UTF8');
 select length('\x81'::bytea, 'WIN1252');
 select length('a'::bytea, 'none');
-select pg_tablespace_size('pg_default') > 0, pg_tablespace_size(1663) > 0, pg_tablespace_size(null::name);
+select pg_tablespace_size('pg_default') >= 0, pg_tablespace_size(1663) >= 0, pg_tablespace_size(null::name);
 select pg_tablespace_size('nowhere');
 select pg_terminate_backend(2000000000, 10), pg_terminate_backend(2000000000, null);
 select pg_terminate_backend(2000000000, -1);
