@@ -47,7 +47,7 @@ def restore(options: Options, backup: pathlib.Path, target: pathlib.Path) -> Non
     with subprocess.Popen([options.phantomd, "--restore", backup, "--data", target], stdout=subprocess.DEVNULL) as process:
         _, status, usage = os.wait4(process.pid, 0)
     require("the exit status of the restore", status, 0)
-    print(f"| Restore | {time.monotonic() - start:.1f} | {usage.ru_utime + usage.ru_stime:.1f} | {usage.ru_maxrss // 1024} | |")
+    print(f"| Restore | {time.monotonic() - start:.1f} | {usage.ru_utime + usage.ru_stime:.1f} | {usage.ru_maxrss // 1024} | | |")
     backup.unlink()
 
 
