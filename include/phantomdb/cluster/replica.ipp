@@ -214,6 +214,7 @@ void replica::state::stop() {
     if (loop_.joinable()) loop_.join();
     if (stand_in_.joinable()) stand_in_.join();
     if (image_maker_.joinable()) image_maker_.join();
+    if (log_release_.valid()) log_release_.wait();
     if (images_ != nullptr) images_->stop();
     if (network != nullptr) network->stop();
 }

@@ -14,6 +14,7 @@
 #include <atomic>
 #include <condition_variable>
 #include <deque>
+#include <future>
 #include <map>
 #include <mutex>
 #include <random>
@@ -241,6 +242,7 @@ private:
     bool has_image_to_install_ = false;
     std::unique_ptr<image_exchange> images_;
     std::thread loop_, stand_in_, image_maker_;
+    std::future<void> log_release_;
     std::uint64_t records_ = 0;
 };
 

@@ -4,6 +4,8 @@
 #include <phantomdb/cluster/replica_state.hpp>
 
 #include <algorithm>
+#include <chrono>
+#include <future>
 #include <thread>
 
 namespace phantomdb::cluster {
@@ -26,6 +28,10 @@ void replica::state::look_after_things(std::unique_lock<std::mutex>& hold) {
 }
 
 void replica::state::compact(std::unique_lock<std::mutex>& hold) {
+    if (log_release_.valid()) {
+        if (log_release_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
+        log_release_.get();
+    }
     raft::log_index end = std::min(stored_, member_->applied());
     if (end < log_->first_index() || end == compacted_for_) return;  // nothing new is in a checkpoint
     if (raft::log_index const floor = machine_->log_floor(); floor < end) {
@@ -47,9 +53,14 @@ void replica::state::compact(std::unique_lock<std::mutex>& hold) {
     log_->sync(change.at);
     hold.lock();
     storage::lsn_type const needed = log_->take_compaction(std::move(change));
-    hold.unlock();
-    log_->release(needed);
-    hold.lock();
+    // Removing many segments takes seconds. The loop would commit nothing meanwhile, and could lose the leadership.
+    log_release_ = std::async(std::launch::async, [this, needed] {
+        try {
+            log_->release(needed);
+        } catch (error const& failure) {
+            if (failure.code != errc::disk_full) throw;  // The next compaction releases these segments too.
+        }
+    });
     busy_until_ = was_busy_until;
 }
 
