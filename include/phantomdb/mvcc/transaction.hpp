@@ -410,58 +410,11 @@ public:
     /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing, and fails only where one that
     /// `may_be_remote` has lost its locks.
     /// Returns the position in the log, 0 without writes.
-    storage::lsn_type commit() {
-        PHANTOMDB_ASSERT(is_active());
-        if (!has_writes()) {
-            bool const has_lost_locks = is_admitted_ && locks() > 0 && host_->epoch() != epoch_;
-            auto const link = std::move(link_);
-            if (link != nullptr) reads_.reset();
-            finish();
-            if (link != nullptr) link->require_locks();
-            if (has_lost_locks) throw lock_table::leadership_lost();
-            return 0;
-        }
-        choose_leader();
-        commit_request request{{}, snapshot_.lsn(), reads_.get(), options_.synchronous, epoch_};
-        storage::lsn_type lsn = 0;
-        try {
-            if (staging::is_large(writes_->tree)) [[unlikely]]
-                stage_writes();
-            if (has_late_writes()) request.late = &late_->begin_commit(*this);
-            request.batch = staged_ != nullptr ? staged_->final_batch(own_writes(writes_), request.is_stamped)
-                                               : staging::whole_batch(own_writes(writes_), request.is_stamped);
-            lsn = link_ != nullptr ? link_->commit(std::move(request)) : host_->commit(std::move(request));
-            if (late_ != nullptr) late_->committed();
-        } catch (...) {
-            host_->rolled_back();
-            finish();
-            throw;
-        }
-        finish();
-        return lsn;
-    }
+    storage::lsn_type commit();
 
     /// The first phase of a commit: writes and locks are kept under `label.name`, across restarts, until somebody decides. The
     /// transaction is over, also when this throws: as `commit`; duplicate_object; out_of_memory where `most_held` are held already.
-    void hold(held_label const& label, std::size_t most_held) {
-        PHANTOMDB_ASSERT(is_active());
-        try {
-            choose_leader();
-            settle({});  // what is only in memory would not outlive a restart
-            late_.reset();
-            commit_request request{{}, snapshot_.lsn(), nullptr, true, epoch_};
-            if (bool has_feed_keys = false; has_writes()) {
-                request.batch = staging::whole_batch(own_writes(writes_), has_feed_keys, std::uint64_t{1} << 30);
-                request.reads = reads_.get();
-            }
-            if (link_ != nullptr) link_->hold(std::move(request), label, most_held);
-            else host_->hold(std::move(request), {label, owner_, most_held});
-        } catch (...) {
-            rollback();
-            throw;
-        }
-        finish();
-    }
+    void hold(held_label const& label, std::size_t most_held);
 
     /// Forgets the writes and gives back the locks.
     void rollback() {
@@ -568,54 +521,11 @@ private:
         return writes_->tree;
     }
 
-    [[gnu::noinline]] void stage_writes() {
-        if (staged_ != nullptr || !host_->can_stage()) return;
-        // Reservations become row locks, which only a transaction that is really large should have to wait for.
-        if (has_late_writes() &&
-            writes_->tree.spilled_bytes() + writes_->tree.resident_bytes() <= staging::most_unstaged_bytes)
-            return;
-        settle({});
-        std::uint64_t const number = host_->random_number() >> 1;
-        lock(staging::key_of(staging::key_kind::owner_lock, number));
-        auto writer =
-            std::make_shared<staging::commit_writer>(number, [host = host_, number] { host->finish_staged(number); });
-        std::uint64_t const part_bytes = std::min(std::uint64_t{1} << 20, spill_account()->most_memory_bytes.load());
-        writer->stage(own_writes(writes_), part_bytes, [&](storage::write_batch part) {
-            if (options_.cancel != nullptr) options_.cancel->check();
-            commit_part({std::move(part), 0, nullptr, options_.synchronous, epoch_});
-        });
-        staged_ = std::move(writer);
-    }
+    [[gnu::noinline]] void stage_writes();
 
-    void commit_part(commit_request part) {
-        try {
-            if (link_ == nullptr) return static_cast<void>(host_->commit(std::move(part)));
-            link_->require_locks();
-            host_->link_to_leader()->commit(std::move(part));
-        } catch (error const& failure) {
-            // The part may have committed, but the transaction has not.
-            if (failure.code == sqlstate{"08007"}) throw lock_table::leadership_lost();
-            throw;
-        }
-    }
+    void commit_part(commit_request part);
 
-    void finish() {
-        transaction_host<Store>& host = *std::exchange(host_, nullptr);
-        late_.reset();  // before the locks
-        std::uint64_t memory = writes_ != nullptr ? writes_->tree.memory_bytes() : 0;
-        if (owner_ != nullptr) {
-            memory += owner_->locks() * lock_table::bytes_of_a_lock;
-            host.locks().release_all(*owner_);
-        }
-        if (is_admitted_) host.writer_ended();
-        if (link_ != nullptr) link_.reset();
-        else if (reads_ != nullptr) host.end_serializable(id_);
-        savepoints_.clear();
-        writes_.reset();
-        snapshot_ = {};
-        if (memory >= large_transaction_bytes) host.freed_much();
-        staged_.reset();
-    }
+    void finish();
 
     transaction_host<Store>* host_;
     transaction_options options_;
@@ -636,3 +546,5 @@ private:
 };
 
 }  // namespace phantomdb::mvcc
+
+#include <phantomdb/mvcc/transaction_commit.hpp>
