@@ -158,8 +158,10 @@
 #include <phantomdb/sql/copy/advice.ipp>
 #include <phantomdb/sql/copy/binary.ipp>
 #include <phantomdb/sql/copy/condition.ipp>
-#include <phantomdb/sql/copy/copy.ipp>
+#include <phantomdb/sql/copy/copy_from.ipp>
+#include <phantomdb/sql/copy/copy_to.ipp>
 #include <phantomdb/sql/copy/format.ipp>
+#include <phantomdb/sql/copy/statement.ipp>
 #include <phantomdb/sql/debug/commands.ipp>
 #include <phantomdb/sql/debug/debugged_plan.ipp>
 #include <phantomdb/sql/debug/debugger.ipp>
