@@ -311,13 +311,15 @@ private:
         std::vector<frame*> cold, unwritten;
         cold.reserve(wanted);
         unwritten.reserve(pages_at_once);
-        for (std::size_t steps = frames_.size() * (frame::inner_heat + 1u); steps > 0 && cold.size() < wanted;
-             --steps) {
+        // Another lap can find more only if this one has cooled a frame.
+        std::size_t steps = frames_.size() * (frame::inner_heat + 1u);
+        for (std::size_t lap = frames_.size(); steps > 0 && lap > 0 && cold.size() < wanted; --steps, --lap) {
             frame* const f = frames_[hand_++ % frames_.size()];
             if (!can_leave(*f, newest)) continue;
             std::uint8_t const heat = f->heat.load(std::memory_order_relaxed);
             if (heat > 0) {
                 f->heat.store(heat - 1, std::memory_order_relaxed);
+                lap = frames_.size() + 1;
             } else if (!table_.is_dirty(f->page)) {
                 let_leave(f);
                 cold.push_back(f);
