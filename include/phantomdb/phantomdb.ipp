@@ -158,6 +158,9 @@
 #include <phantomdb/schema/key_path.ipp>
 #include <phantomdb/schema/search_columns.ipp>
 #include <phantomdb/schema/table_layout.ipp>
+#include <phantomdb/storage/columnar/group_builder.ipp>
+#include <phantomdb/storage/columnar/group_format.ipp>
+#include <phantomdb/storage/columnar/row_assembly.ipp>
 #include <phantomdb/storage/database_store.ipp>
 #include <phantomdb/storage/spill/layered_cursor.ipp>
 #include <phantomdb/storage/spill/memory_budget.ipp>

@@ -1,6 +1,7 @@
 // Tables and indexes that name their engine: what the planner makes of it, what is stored, and how it may change.
 
 #include "support/catch.hpp"
+#include "support/folder.hpp"
 
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/database/database.hpp>
@@ -192,4 +193,21 @@ TEST_CASE("foreign keys find their rows through a hash index of the referencing 
     CHECK(db.erase<children>(1));
     CHECK_FALSE(db.find<children>(3));
     CHECK(db.find<children>(4));
+}
+
+TEST_CASE("a typed table can be columnar, and keeps its rows when its engine changes") {
+    using by_column = pdb::table<"people", person, pdb::primary_key<&person::id>, pdb::index<"by_name", &person::name>,
+                                 pdb::engine::columnar>;
+    pdb::test::temporary_folder const folder;
+    {
+        auto db = pdb::open<pdb::schema_of<by_column>>(folder / "data");
+        for (int id = 0; id < 20; ++id) db.insert(person{id, "name " + std::to_string(id), id % 3, {}});
+        db.checkpoint();
+        CHECK(db.find<by_column>(11)->name == "name 11");
+        CHECK_FALSE(db.find<by_column>(11)->boss);
+    }
+    CHECK_THROWS_AS(pdb::open<pdb::schema_of<ordered_people>>(folder / "data"), pdb::error);
+    pdb::open_options options;
+    options.change_engines = true;
+    CHECK(pdb::open<pdb::schema_of<ordered_people>>(folder / "data", options).find<ordered_people>(11)->age == 2);
 }

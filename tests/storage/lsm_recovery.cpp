@@ -216,7 +216,10 @@ TEST_CASE("hostile bytes under right checksums are refused") {
         lsm::run_index index;
         index.decode(bytes, 1000, 100);
         lsm::run_properties properties;
-        properties.decode(bytes);
+        std::string_view directory = bytes;
+        properties.take(directory);
+        std::vector<columnar::group_info> groups;
+        columnar::decode_directory(bytes, groups);
         lsm::bloom_filter filter;
         if (filter.open(bytes)) static_cast<void>(filter.may_hold(1));
         std::string head("PhantomM");

@@ -18,7 +18,9 @@ std::string member_pointers(table_mapping const& table, column_numbers const& co
     return list;
 }
 
-bool is_named_engine(std::string const& method) { return method == "lsm" || method == "hybrid"; }
+bool is_named_engine(std::string const& method) {
+    return method == "lsm" || method == "hybrid" || method == "columnar";
+}
 
 /// Returns the path if `path_index` can declare the index.
 std::optional<std::string> indexed_path(table_mapping const& table, index_entry const& index) {

@@ -34,7 +34,8 @@ public:
     }
 
     std::string definition() const {
-        std::string const method(index_.primary ? codec::engine_name(table_.method) : index_.method_name());
+        std::string const method(index_.primary ? codec::engine_name(codec::stored_in(table_.method))
+                                                : index_.method_name());
         return std::string("CREATE ") + (index_.unique ? "UNIQUE " : "") + "INDEX " + quote_name(index_.name) +
                (table_.is_partitioned() ? " ON ONLY " : " ON ") + quote_name(table_.schema_name) + "." +
                quote_name(table_.name) + " USING " + method + " (" + keys() + ")" + included() + nulls() +

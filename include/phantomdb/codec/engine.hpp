@@ -28,11 +28,15 @@ namespace phantomdb::codec {
 
 /// The numbers are part of the disk format.
 enum class engine : std::uint8_t {
-    btree = 0,   ///< pages in key order; the default
-    lsm = 1,     ///< sorted runs that are merged in the background: many writes, little space
-    hash = 2,    ///< indexes only: an entry is found by the hash of its columns, in no order
-    hybrid = 3,  ///< b-tree or log-structured, as the engine sees fit
+    btree = 0,     ///< pages in key order; the default
+    lsm = 1,       ///< sorted runs that are merged in the background: many writes, little space
+    hash = 2,      ///< indexes only: an entry is found by the hash of its columns, in no order
+    hybrid = 3,    ///< b-tree or log-structured, as the engine sees fit
+    columnar = 4,  ///< Only tables can have it. No engine record names it: see `stored_in`.
 };
+
+/// A columnar table is in the LSM engine, and has a shape record too (column_shape.hpp).
+constexpr engine stored_in(engine method) { return method == engine::columnar ? engine::lsm : method; }
 inline constexpr int engine_count = 4;
 
 /// How keys of engine records begin. Below every id of a table or index.
@@ -47,10 +51,10 @@ inline std::string engine_record_key(std::uint32_t object) {
     return key;
 }
 
-inline std::string engine_record_value(engine kept_by) { return {static_cast<char>(kept_by)}; }
+inline std::string engine_record_value(engine kept_by) { return {static_cast<char>(stored_in(kept_by))}; }
 
 /// The value that asks for an engine and leaves the keys where they are.
-inline std::string engine_wish_value(engine wanted) { return {static_cast<char>(wanted), '\xfe'}; }
+inline std::string engine_wish_value(engine wanted) { return {static_cast<char>(stored_in(wanted)), '\xfe'}; }
 inline bool is_engine_wish(std::string_view value) { return value.size() == 2 && value[1] == '\xfe'; }
 
 /// A store with split rows (split_row.hpp) has this record. Older versions take it for the record of an unknown engine,
@@ -76,7 +80,7 @@ inline engine engine_of_record(std::string_view value) {
 
 /// As SQL's USING has it.
 constexpr std::string_view engine_name(engine one) {
-    constexpr std::string_view names[engine_count] = {"btree", "lsm", "hash", "hybrid"};
+    constexpr std::string_view names[] = {"btree", "lsm", "hash", "hybrid", "columnar"};
     return names[static_cast<int>(one)];
 }
 

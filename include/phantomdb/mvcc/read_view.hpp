@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/mvcc/view_scan.hpp>
+#include <phantomdb/storage/column_cursor.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -116,6 +117,18 @@ public:
     backward_scan_type scan_backward(std::string_view from, std::string_view to,
                                      codec::wanted_values wanted = {}) const {
         return {base_, own_, from, to, reads_, widened(wanted)};
+    }
+
+    /// Returns null if the keys have to be read by `scan`, as they do once the transaction has written some. The cursor
+    /// does not restore split rows, and SERIALIZABLE counts the whole range as read.
+    std::unique_ptr<storage::column_cursor> columns(storage::column_request const& request) const {
+        std::unique_ptr<storage::column_cursor> cursor;
+        if constexpr (requires { base_.columns(request); }) {
+            if (!has_unstored_writes(request.from, request.to)) cursor = base_.columns(request);
+        }
+        if (cursor != nullptr && reads_ != nullptr)
+            reads_->stretch_to(reads_->add_span(request.from, request.to), request.to);
+        return cursor;
     }
 
     /// Whether own writes or a staged commit may make a key of [from, to) differ from what the nodes store. `to` is not empty.

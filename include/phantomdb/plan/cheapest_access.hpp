@@ -243,7 +243,8 @@ private:
                 path.choice.residual.push_back(c);
         }
         path.choice.rows = path.choice.visited = visited;
-        double each = costs::scanned_row + costs::condition * static_cast<double>(path.choice.residual.size());
+        auto const tests = static_cast<double>(path.choice.residual.size());
+        double each = costs::scanned_row + costs::condition * tests, seek = costs::seek;
         if (match.choice.index != none) {
             index_facts const& index = table_.indexes[match.choice.index];
             if (table_.has_run_time_scans && coverage_ != nullptr)
@@ -251,7 +252,13 @@ private:
             if (!index.primary) each += cost_per_entry(path.choice);
             if (index.hashed) seeks *= 0.9;
         }
-        path.cost = seeks * costs::seek + visited * each;
+        if (table_.is_columnar && (match.choice.index == none || table_.indexes[match.choice.index].primary)) {
+            each = costs::scanned_column_row + costs::column_condition * tests;
+            seek = costs::assembled_row;
+        } else if (table_.is_columnar && !path.choice.is_index_only) {
+            each += costs::assembled_row;
+        }
+        path.cost = seeks * seek + visited * each;
         return path;
     }
 

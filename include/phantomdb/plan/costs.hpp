@@ -16,6 +16,9 @@ inline constexpr double sort_step = 15;      ///< for each row and each halving
 inline constexpr double subquery_run = 400;  ///< to start the operators of a subquery
 inline constexpr double scored_text = 3000;  ///< to parse and stem a short text for BM25
 
+// A columnar table is scanned by vectors, but a single row has to be assembled with its neighbors first.
+inline constexpr double scanned_column_row = 4, column_condition = 1, assembled_row = 30'000;
+
 /// How much dearer a hash table of so many rows is than one that fits the processor's caches.
 constexpr double cache_penalty(double rows) { return 1 + 2 * rows / (rows + 500'000); }
 

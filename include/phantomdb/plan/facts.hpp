@@ -95,6 +95,7 @@ struct table_facts {
     bool has_run_time_scans = false;                 ///< The planner considers IS NULL, patterns and index-only scans.
     index_expressions const* expressions = nullptr;  ///< if an index is partial or has a computed key
     growing_array<path_facts> paths{};
+    bool is_columnar = false;
     double distance = 0;          ///< nanoseconds that a scan waits for other nodes
     bool is_partitioned = false;  ///< Only scans that name a B-tree index have an order, and only by its own columns.
 };

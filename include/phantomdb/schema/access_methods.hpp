@@ -29,6 +29,7 @@ inline constexpr access_method access_methods[] = {
     {9002, "hybrid", "hybrid_tableam_handler", true, schema::engine::hybrid},
     {9003, "lsm", "lsmhandler", false, schema::engine::lsm},
     {9004, "hybrid", "hybridhandler", false, schema::engine::hybrid},
+    {9007, "columnar", "columnar_tableam_handler", true, schema::engine::columnar},
 };
 
 /// The index methods that are not storage engines. Indexes of `brin` and `bloom` are definitions without entries.
@@ -55,7 +56,7 @@ inline access_method const& method_of_index(schema::engine kept_by) {
 inline access_method const& method_of_index(schema::table_descriptor const& table,
                                             schema::index_descriptor const& index) {
     if (auto const* method = find_index_method(index.method_name())) return *method;
-    return method_of_index(index.primary ? table.method : index.method);
+    return method_of_index(index.primary ? codec::stored_in(table.method) : index.method);
 }
 
 /// The method of tables of this name, or null. 55000 if it is one of indexes only.
@@ -90,8 +91,9 @@ inline schema::engine index_engine_named(std::string_view name) {
         throw error(errc::feature_not_supported, "access method \"" + std::string(name) + "\" is not supported")
             .with_hint("Use btree, the default.");
     }
-    if (name == "heap") {
-        throw error(errc::object_not_in_prerequisite_state, "access method \"heap\" is not of type INDEX");
+    if (name == "heap" || name == "columnar") {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "access method \"" + std::string(name) + "\" is not of type INDEX");
     }
     throw error(errc::undefined_object, "access method \"" + std::string(name) + "\" does not exist");
 }

@@ -298,6 +298,7 @@ struct table_descriptor {
 
     /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
     unsigned archive_version() const {
+        if (method == engine::columnar) return 10;
         if (is_partitioned() || is_partition()) return 9;
         if (row_security.is_used()) return 8;
         for (foreign_key_descriptor const& key : foreign_keys) {

@@ -1,21 +1,31 @@
 /// @file Defines which engine records (codec/engine.hpp) a table asks for, and what a change of the table does to them.
 #pragma once
 
+#include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 
 #include <map>
+#include <optional>
 #include <string>
 
 namespace phantomdb::schema {
 
 /// What keeps the keys of a table and of its indexes, by the id they begin with. The primary key has no keys of its own.
 inline std::map<object_id, engine> engines_of(table_descriptor const& table) {
-    std::map<object_id, engine> made{{table.id, table.method}};
+    std::map<object_id, engine> made{{table.id, codec::stored_in(table.method)}};
     for (auto const& index : table.indexes) {
         if (!index.primary) made.emplace(index.id, index.method);
     }
     return made;
+}
+
+/// Returns nothing unless there is a table and it is columnar.
+inline std::optional<std::string> column_shape_of(table_descriptor const* table) {
+    if (table == nullptr || table->method != engine::columnar) return std::nullopt;
+    std::string shape;
+    for (auto const& column : table->columns) shape.push_back(codec::shape_letter(column.type.id));
+    return shape;
 }
 
 /// Brings the records from what `before` asked for to what `after` does; null: there is no such table.
@@ -39,6 +49,10 @@ void change_engine_records(Transaction& transaction, table_descriptor const* bef
             transaction.put(codec::engine_record_key(id), codec::engine_record_value(kept_by));
         }
     }
+    auto const shape = column_shape_of(after);
+    if (shape == column_shape_of(before)) return;
+    if (shape) transaction.put(codec::shape_record_key(after->id), *shape);
+    else transaction.erase(codec::shape_record_key(before->id));
 }
 
 }  // namespace phantomdb::schema

@@ -179,6 +179,9 @@ struct hash {
 struct hybrid {
     static constexpr schema::engine shape = schema::engine::hybrid;
 };
+struct columnar {
+    static constexpr schema::engine shape = schema::engine::columnar;
+};
 }  // namespace engine
 
 namespace detail {

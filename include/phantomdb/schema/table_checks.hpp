@@ -22,6 +22,8 @@ constexpr wording wrong_engine(table_shape const& table, key_shape const& key) {
         return wording("phantomdb: the primary key of table `", table.name,
                        "` is the table itself; set its engine as an option of the table");
     }
+    if (key.method == schema::engine::columnar)
+        return wording("phantomdb: engine `columnar` is for tables, not for the indexes of table `", table.name, "`");
     if (!key.is_hashed()) return {};
     if (key.unique) {
         return wording("phantomdb: a unique key of table `", table.name,

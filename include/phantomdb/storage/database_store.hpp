@@ -74,6 +74,9 @@ public:
     /// The range limits what a routed snapshot fetches from other nodes. The cursor may show keys outside of it.
     database_cursor cursor(std::string_view from = {}, std::string_view to = {}) const { return {*this, from, to}; }
 
+    /// Returns null if the keys can only be read as rows.
+    std::unique_ptr<column_cursor> columns(column_request const& request) const;
+
     /// Estimates the entries of `object` that are deleted but not compacted. Returns nothing outside the LSM engine.
     std::optional<std::uint64_t> buried(std::uint32_t object) const;
 

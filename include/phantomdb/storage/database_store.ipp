@@ -50,6 +50,10 @@ void database_snapshot::get_many(std::span<std::string_view const> keys,
 std::uint64_t database_snapshot::count(std::string_view from, std::string_view to) const {
     return conversion::borrow(*this)->count(from, to);
 }
+std::unique_ptr<column_cursor> database_snapshot::columns(column_request const& request) const {
+    return conversion::borrow(*this)->columns(request);
+}
+
 std::optional<std::uint64_t> database_snapshot::buried(std::uint32_t object) const {
     return conversion::borrow(*this)->buried(object);
 }

@@ -3,6 +3,7 @@
 /// It is an interface of virtual functions, so programs that never meet one compile none of it.
 #pragma once
 
+#include <phantomdb/storage/column_cursor.hpp>
 #include <phantomdb/storage/entry_run.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
@@ -63,6 +64,9 @@ public:
     virtual std::uint64_t count(std::string_view from, std::string_view to) const = 0;
     /// Sees [from, to) alone, so it asks for nothing beyond.
     virtual std::unique_ptr<routed_cursor> cursor(std::string_view from, std::string_view to) const = 0;
+
+    /// Returns null if the keys can only be read as rows.
+    virtual std::unique_ptr<column_cursor> columns(column_request const&) const { return nullptr; }
 
     // These ask no other node.
 

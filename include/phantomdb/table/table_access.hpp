@@ -200,6 +200,7 @@ public:
     }
     /// Other large values may then be `codec::unread_value`.
     void read_only(codec::wanted_values wanted) { wanted_ = wanted; }
+    codec::wanted_values wanted() const { return wanted_; }
     bool fetches_rows() const { return is_through_index() && decoder_ == nullptr; }
     std::string_view row_key_in(std::string_view entry_value) const { return schema::row_key_in(*index_, entry_value); }
 

@@ -11,3 +11,4 @@ create index by_time on events using hybrid (at);
 create index by_kind on events using btree (kind);
 create index by_kind_again on events using lsm (kind);
 insert into events values (2, 1, 1), (1, 2, 2);
+create table measurements (id int primary key, value float8) using columnar;

@@ -75,6 +75,9 @@ public:
         }
         return total;
     }
+    std::unique_ptr<storage::column_cursor> columns(storage::column_request const& request) const override {
+        return has_staged_writes(request.from, request.to) ? nullptr : base_.columns(request);
+    }
     storage::routed_rows const* stored_rows() const override { return base_.routed(); }
 
 private:

@@ -16,6 +16,16 @@
 
 namespace phantomdb::sql::ddl {
 
+namespace {
+
+/// Rows become columns, and columns become rows, only when they are written again after the shape record has changed.
+bool can_move_table(session_context& session, schema::table_descriptor const& table, schema::engine to) {
+    return table.method != schema::engine::columnar && to != schema::engine::columnar &&
+           is_moved_online(session, table.id, table.id);
+}
+
+}  // namespace
+
 void table_alteration::set_options(ast_list options, bool resets) {
     if (!resets) check_storage_parameters(session_, options, false);
     alter_feed(session_, id_, options, resets);
@@ -29,10 +39,13 @@ void table_alteration::set_access_method(std::string const& name) {
     schema::table_descriptor table = *now();
     if (table.method == to) return;
     note_engine(session_, to);
+    bool const is_moved = can_move_table(session_, table, to);
     table.method = to;
     session_.edit().put(table);
-    if (is_moved_online(session_, id_, id_))
-        return ask_for_engine(session_, id_, to);  // `move_before_locking` has done it
+    if (is_moved) return ask_for_engine(session_, id_, to);  // `move_before_locking` has done it
+    // An LSM table may be in another engine, if a transaction moved it and was rolled back.
+    if (to == schema::engine::columnar)
+        session_.transaction()->put(codec::engine_record_key(id_), codec::engine_record_value(codec::stored_in(to)));
     work_report report(session_, maintenance_work::kind::move, table.id);
     write_again(session_, id_, report.progress());
 }
@@ -44,7 +57,7 @@ void move_before_locking(session_context& session, ast node, schema::table_descr
         if (std::exchange(found, true))
             throw error(errc::feature_not_supported, "cannot have multiple SET ACCESS METHOD subcommands");
         schema::engine to = table_engine_named(command.text("name"));
-        if (!is_moved_online(session, table.id, table.id)) continue;
+        if (!can_move_table(session, table, to)) continue;
         work_report report(session, maintenance_work::kind::move, table.id);
         mvcc::try_move_object(*session.shared.shard, table.id, to, report.progress());
     }

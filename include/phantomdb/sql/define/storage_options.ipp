@@ -29,7 +29,7 @@ void note_logged(session_context& session, std::string const& what, std::string 
 }
 
 void note_engine(session_context& session, schema::engine wanted) {
-    bool const in_files_only = wanted == schema::engine::lsm || wanted == schema::engine::hybrid;
+    bool const in_files_only = codec::stored_in(wanted) == schema::engine::lsm || wanted == schema::engine::hybrid;
     if (!in_files_only || session.shared.shard->store().has_engines()) return;
     session.note(severity::warning, errc::warning,
                  "access method \"" + std::string(codec::engine_name(wanted)) +

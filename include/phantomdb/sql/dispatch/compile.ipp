@@ -27,6 +27,7 @@ plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_vi
     plan::table_facts made;
     made.takes_any_bound = true;
     made.is_partitioned = layout.table->is_partitioned();
+    made.is_columnar = layout.table->method == schema::engine::columnar && !made.is_partitioned;
     made.has_run_time_scans = layout.table->id >= schema::first_user_id;
     for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
         auto const& index = layout.indexes[i];

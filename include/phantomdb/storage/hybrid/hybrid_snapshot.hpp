@@ -255,6 +255,16 @@ public:
         return cursor_type(main_.cursor(), others_.get());
     }
 
+    /// Returns null if the keys can only be read as rows.
+    std::unique_ptr<column_cursor> columns(column_request const& request) const {
+        if (routed() != nullptr) return routed()->columns(request);
+        if constexpr (requires { others_->lsm->columns(request); }) {
+            if (others_ != nullptr && others_->known->where(object_of(request.from)) == engine::lsm)
+                return others_->lsm->columns(request);
+        }
+        return nullptr;
+    }
+
     /// The same moment, read by `rows`. It says nothing of engines.
     hybrid_snapshot through(std::shared_ptr<routed_rows const> rows) const {
         auto others = std::make_shared<elsewhere_type>();

@@ -13,6 +13,7 @@
 /// Threads: as `persistent_store` says. `copy_piece` counts as `apply`.
 #pragma once
 
+#include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/storage/hybrid/hybrid_snapshot.hpp>
@@ -75,10 +76,12 @@ public:
                 [&](std::string_view key, std::string_view value) {
                     if (auto const object = codec::object_of_engine_record(key))
                         return reroute(*object, key, value, made);
+                    note_shape(key, value);
                     place(key, 1, made, [&](write_batch& part) { part.put(key, value); });
                 },
                 [&](std::string_view key) {
                     if (auto const object = codec::object_of_engine_record(key)) forget(*object, made);
+                    note_shape(key, std::nullopt);
                     place(key, 1, made, [&](write_batch& part) { part.erase(key); });
                 },
                 [&](std::string_view from, std::string_view to) { place_span(from, to, made); });
@@ -371,10 +374,20 @@ private:
         if (r->moving_to) put(made[static_cast<std::size_t>(*r->moving_to)]);
     }
 
-    /// A whole object is erased where it is, anything else in all engines.
+    /// Passes a shape record on to the LSM engine. Shapes are hints, so a batch that fails need not take that back.
+    void note_shape(std::string_view key, [[maybe_unused]] std::optional<std::string_view> shape) {
+        if constexpr (requires { lsm_->set_shape(0, shape); }) {
+            auto const table = codec::table_of_shape_record(key);
+            if (table && lsm_ != nullptr)
+                lsm_->set_shape(*table, shape && codec::is_shape(*shape) ? shape : std::nullopt);
+        }
+    }
+
+    /// A span within one object is erased where that is, and any other span in all engines.
     void place_span(std::string_view from, std::string_view to, parts& made) {
-        if (from.size() == object_prefix(0).size() && from == object_prefix(object_of(from)) &&
-            to == object_end(object_of(from))) {
+        std::uint32_t const object = object_of(from);
+        if (from.starts_with(object_prefix(object)) &&
+            (to.starts_with(object_prefix(object)) || to == object_end(object))) {
             return place(from, 1, made, [&](write_batch& part) { part.erase_span(from, to); });
         }
         for (std::size_t i = 0; i < (has_engines() ? made.size() : 1); ++i) made[i].erase_span(from, to);
@@ -448,6 +461,7 @@ private:
              cursor.next()) {
             if (auto const object = codec::object_of_engine_record(cursor.key()))
                 found->set(decode_route(*object, cursor.value()));
+            note_shape(cursor.key(), cursor.value());
         }
         known_ = std::move(found);
         composed_.store(!known_->empty(), std::memory_order_relaxed);

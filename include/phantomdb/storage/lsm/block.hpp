@@ -95,6 +95,11 @@ public:
         return true;
     }
 
+    /// Makes a block without entries, by which the cache holds a piece of a column group.
+    block(std::unique_ptr<char[]> bytes, std::size_t size)
+        : bytes_(std::move(bytes)), size_(static_cast<std::uint32_t>(size)) {}
+    char const* bytes() const { return bytes_.get(); }
+
     std::uint32_t count() const { return count_; }
     std::size_t memory_bytes() const { return size_ + count_ * sizeof(slot); }
 

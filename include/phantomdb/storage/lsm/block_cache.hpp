@@ -72,13 +72,18 @@ public:
     block_cache(block_cache const&) = delete;
     block_cache& operator=(block_cache const&) = delete;
 
+    /// The result has no content unless the block is cached.
+    pinned_block find(block_slot& slot) {
+        if (!slot.try_pin()) return {};
+        part_of(slot).hits.fetch_add(1, std::memory_order_relaxed);
+        return {byte_pin::adopt(&slot), &slot.content};
+    }
+
     /// The block of `slot`, read by `load() -> block` if it is not there. What `load` throws leaves the slot absent.
+    /// `load` runs under a mutex, so it must not use the cache.
     template <class Load>
     pinned_block get(block_slot& slot, Load&& load) {
-        if (slot.try_pin()) {
-            part_of(slot).hits.fetch_add(1, std::memory_order_relaxed);
-            return {byte_pin::adopt(&slot), &slot.content};
-        }
+        if (pinned_block cached = find(slot); cached.content != nullptr) return cached;
         memory_only::check();
         part& home = part_of(slot);
         {

@@ -147,6 +147,10 @@ public:
         if (merge_piece(true)) finish();
     }
 
+    /// Makes later flushes and merges write the rows of `table` as column groups, or without a shape as rows. The store
+    /// does not keep this across a restart. The shape must satisfy `codec::is_shape`.
+    void set_shape(std::uint32_t table, std::optional<std::string_view> shape) { files_.set_shape(table, shape); }
+
     /// See `store_options`.
     void tune(store_options const& options) {
         write_buffer_bytes_.store(options.write_buffer_bytes, std::memory_order_relaxed);

@@ -16,6 +16,7 @@
 #pragma once
 
 #include <phantomdb/storage/lsm/manifest.hpp>
+#include <phantomdb/storage/lsm/run_reader.hpp>
 #include <phantomdb/storage/lsm/store_state.hpp>
 
 #include <algorithm>
@@ -56,6 +57,25 @@ std::uint64_t erased_by_spans(sorted_run<Environment> const& run, span_set const
     return sum;
 }
 
+/// Returns whether the entries that interrupt the column groups of other runs have reached a tenth of all entries. A
+/// column scan has to read those as rows.
+template <env::environment Environment>
+bool are_groups_outdated(run_list<Environment> const& runs) {
+    constexpr std::uint64_t least_entries = 1024;
+    std::uint64_t entries = 0, overlapping = 0;
+    for (auto run = runs.begin(); run != runs.end(); ++run) {
+        entries += (*run)->entries();
+        for (auto const& [from, to] : (*run)->grouped_ranges()) {
+            for (auto other = runs.begin(); other != runs.end(); ++other) {
+                // The groups of an older run are the base of the scan, and have counted this run's entries.
+                if (other < run || (other > run && (*other)->grouped_ranges().empty()))
+                    overlapping += (*other)->entries_between(from, to);
+            }
+        }
+    }
+    return overlapping >= least_entries && overlapping * 10 >= entries - std::min(entries, overlapping);
+}
+
 /// What is to be merged next, if anything. O(runs).
 template <env::environment Environment>
 std::optional<merge_choice> choose_merge(run_list<Environment> const& runs) {
@@ -89,7 +109,8 @@ std::optional<merge_choice> choose_merge(run_list<Environment> const& runs) {
         if (runs.back()->level() != last_level) entries += runs[i]->entries();  // what lives may be in any of them
         erasures += erased_by_spans(*runs.back(), runs[i]->spans());
     }
-    if (erasures > 0 && erasures * 4 >= entries) return merge_choice{0, n, last_level, false, true};
+    if ((erasures > 0 && erasures * 4 >= entries) || are_groups_outdated<Environment>(runs))
+        return merge_choice{0, n, last_level, false, true};
     return std::nullopt;
 }
 
@@ -167,6 +188,18 @@ merge_step<Environment> merge_some(run_list<Environment> const& inputs, bool old
     std::vector<merge_input<Environment>> at;
     for (auto const& run : inputs) at.emplace_back(*run, from);
 
+    auto const may_hand_on = [&](run_file<Environment> const& file, merge_input<Environment> const& own) {
+        run_properties const& p = file.properties();
+        auto const meets = [&](merge_input<Environment> const& other) {
+            return &other != &own && other.valid() && (*other).key <= p.greatest;
+        };
+        // Only the last level can drop range tombstones. Another one needs a new file for them.
+        bool const is_clear =
+            spans.empty() || (oldest && file.spans().empty() && spans.within(p.least, p.greatest + '\0').empty());
+        std::uint64_t const bytes = file.groups().empty() ? file.record().bytes : 2 * p.entry_bytes;
+        return is_clear && bytes >= most_bytes / 4 && (!oldest || p.erasures == 0) &&
+               std::none_of(at.begin(), at.end(), meets);
+    };
     merge_step<Environment> step;
     std::uint64_t paused_at = 0;
     for (;;) {
@@ -179,19 +212,16 @@ merge_step<Environment> merge_some(run_list<Environment> const& inputs, bool old
             break;
         }
         std::string_view const key = (**least).key;
-        if (step.written == nullptr && spans.empty()) {
-            auto const file = least->at_begin_of();
-            auto const meets = [&](merge_input<Environment> const& other) {
-                return &other != least && other.valid() && (*other).key <= file->properties().greatest;
-            };
-            if (file != nullptr && file->record().bytes >= most_bytes / 4 &&
-                (!oldest || file->properties().erasures == 0) && std::none_of(at.begin(), at.end(), meets)) {
-                step.handed_on.push_back({file, {}});
-                least->next_piece();
-                continue;
-            }
+        auto const file = least->at_begin_of();
+        bool const is_kept = file != nullptr && may_hand_on(*file, *least);
+        if (is_kept && step.written == nullptr) {
+            step.handed_on.push_back({file, {}});
+            least->next_piece();
+            continue;
         }
-        if (!step.handed_on.empty() || (step.written != nullptr && step.written->bytes() >= most_bytes)) {
+        // Column groups are expensive to write again, so a step ends early to keep their file.
+        if (!step.handed_on.empty() || (step.written != nullptr && (step.written->bytes() >= most_bytes ||
+                                                                    (is_kept && !file->groups().empty())))) {
             step.upto = key;
             break;
         }

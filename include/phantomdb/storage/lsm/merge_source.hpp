@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -29,6 +31,17 @@ public:
     void seek(std::string_view key, std::vector<byte_pin>* lent = nullptr) {
         if (run_ == nullptr) return show(visible_from(table_->lower_bound(key, upto_)));
         enter_piece(run_->find_piece(key), key, lent);
+    }
+    /// Seeks without assembling the rows of column groups. Their entries have no values until `load_values` is called.
+    void seek_key(std::string_view key, std::vector<byte_pin>* lent) {
+        reads_keys_only_ = true;
+        seek(key, lent);
+    }
+    /// Requires a valid position.
+    void load_values(std::vector<byte_pin>* lent) {
+        if (!std::exchange(reads_keys_only_, false) || run_ == nullptr || group() == nullptr) return;
+        load(lent);
+        show();
     }
     /// To the last key below `key`; the very last where it is empty.
     void seek_before(std::string_view key, std::vector<byte_pin>* lent = nullptr) {
@@ -62,6 +75,22 @@ public:
     /// Of a run: the block it stands in, and where.
     block const& current_block() const { return *held_.content; }
     std::uint32_t place() const { return place_; }
+    /// These four members require a run and a valid position.
+    run_file<Environment> const& file() const { return *piece().file; }
+    std::size_t block_number() const { return block_; }
+    columnar::group_info const* group() const { return file().group_of(block_); }
+    /// From an ordinary block, returns a key that lies between it and the run's next column group, if there is one.
+    std::optional<std::string> next_group_bound() const {
+        for (std::size_t i = piece_; i < run_->keyed().size(); ++i) {
+            run_file<Environment> const& next = *run_->keyed()[i].file;
+            columnar::group_info const* const group = next.group_from(i == piece_ ? block_ : 0);
+            if (group == nullptr) continue;
+            if (group->first_block == 0) return next.properties().least;
+            return std::string(next.index().last(group->first_block - 1)) + '\0';
+        }
+        return std::nullopt;
+    }
+
     /// Of a run: to the entry `place` of the block, or behind the block.
     void move_to(std::uint32_t place, std::vector<byte_pin>* lent) {
         place_ = place;
@@ -110,7 +139,7 @@ private:
     void load(std::vector<byte_pin>* lent = nullptr) {
         drop(lent);
         valid_ = false;  // should reading throw
-        held_ = piece().file->get(block_);
+        held_ = reads_keys_only_ && group() != nullptr ? file().key_block(block_) : file().get(block_);
     }
     /// To the first entry not below `key` in this piece or one behind.
     void enter_piece(std::size_t which, std::string_view key, std::vector<byte_pin>* lent = nullptr) {
@@ -163,7 +192,7 @@ private:
     std::uint32_t place_ = 0;
     pinned_block held_;
 
-    bool valid_ = false;
+    bool valid_ = false, reads_keys_only_ = false;
     entry entry_;
     std::uint64_t head_ = 0;
 };

@@ -31,11 +31,12 @@ void check_run(Environment& environment, std::string const& directory, run_recor
         run_properties const& claimed = file.properties();
         std::uint64_t entries = 0, erasures = 0, bytes = 0;
         bool all = true;
-        for (std::size_t i = 0; i < file.index().size(); ++i) {
+        for (std::size_t i = 0, end = 0; i < file.index().size(); i = end) {
+            end = file.group_of(i) != nullptr ? file.end_of_batch(i) : i + 1;  // Such blocks share their pieces.
             std::uint64_t const offset = file.index().offset(i);
             bool sound = false;
             guarded(offset, [&] {
-                file.read_blocks(i, i + 1, [&](block const& b) {
+                file.read_blocks(i, end, [&](block const& b) {
                     for (std::uint32_t j = 0; j < b.count(); ++j) {
                         entry const e = b.at(j);
                         ++entries;

@@ -8,12 +8,15 @@
 ///     filter       stored; `bloom_filter.hpp`, over the keys
 ///     spans        stored; for each: varint length · from · varint length · to (empty: to the end) · varint LSN
 ///     properties   stored; u64 lowest LSN · u64 highest LSN · u64 entries · u64 of them erasures · u64 bytes of keys and values ·
-///                  varint length · least key · varint length · greatest key
-///     footer       u64 bytes of each of index, filter, spans, properties · u64 number of the file · u32 format (1) · u32 CRC32C of
+///                  varint length · least key · varint length · greatest key · in format 2: the directory of groups
+///     footer       u64 bytes of each of index, filter, spans, properties · u64 number of the file · u32 format · u32 CRC32C of
 ///                  the footer up to here · "PhantomR"
 ///
 ///     stored       bytes · u32 size when decompressed · u8 codec (`storage/block_codec.hpp`) · u32 CRC32C of number of the file (u64), offset (u64)
 ///                  and all before in this piece, so that bytes of another place are not taken for these
+///
+/// A file has format 2 if some of its blocks belong to column groups (storage/columnar/group_format.hpp), and otherwise
+/// format 1. The index counts the pieces of a group among the bytes of its last block.
 ///
 /// Nothing lies between the pieces: every bit of the file is under some checksum.
 #pragma once
@@ -36,7 +39,7 @@
 
 namespace phantomdb::storage::lsm {
 
-inline constexpr std::uint32_t run_format_version = 1;
+inline constexpr std::uint32_t run_format_version = 1, grouped_run_format_version = 2;
 inline constexpr std::string_view run_magic = "PhantomR";
 inline constexpr std::string_view run_prefix = "run-";
 inline constexpr std::size_t footer_bytes = 56;
@@ -91,13 +94,14 @@ struct run_properties {
         codec::append_bytes(out, greatest);
         return out;
     }
-    bool decode(std::string_view in) {
+    /// Leaves the directory of groups in `in`.
+    bool take(std::string_view& in) {
         if (in.size() < 40) return false;
         std::uint64_t* const fields[] = {&lowest, &highest, &entries, &erasures, &entry_bytes};
         for (std::size_t i = 0; i < 5; ++i) *fields[i] = codec::load_fixed<std::uint64_t>(in.data() + 8 * i);
         in.remove_prefix(40);
         std::string_view low, high;
-        if (!codec::take_bytes(in, low) || !codec::take_bytes(in, high) || !in.empty()) return false;
+        if (!codec::take_bytes(in, low) || !codec::take_bytes(in, high)) return false;
         least = low;
         greatest = high;
         return lowest <= highest && erasures <= entries && least <= greatest;
@@ -107,11 +111,12 @@ struct run_properties {
 struct run_footer {
     std::uint64_t index = 0, filter = 0, spans = 0, properties = 0;  ///< bytes
     std::uint64_t number = 0;
+    bool has_groups = false;
 
     std::string encode() const {
         std::string out;
         for (std::uint64_t const n : {index, filter, spans, properties, number}) codec::append_fixed(out, n);
-        codec::append_fixed(out, run_format_version);
+        codec::append_fixed(out, has_groups ? grouped_run_format_version : run_format_version);
         codec::append_fixed(out, codec::crc32c(out));
         return out.append(run_magic);
     }
@@ -123,11 +128,12 @@ struct run_footer {
             throw damaged_file(path, offset, "The footer of a run is missing or wrong.");
         }
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(in.data() + 40);
-        if (format != run_format_version) {
+        if (format != run_format_version && format != grouped_run_format_version) {
             throw error(errc::feature_not_supported, "file \"" + path + "\" has format " + std::to_string(format) +
                                                          ", which this version of PhantomDB does not support");
         }
         run_footer f;
+        f.has_groups = format == grouped_run_format_version;
         std::uint64_t* const fields[] = {&f.index, &f.filter, &f.spans, &f.properties, &f.number};
         for (std::size_t i = 0; i < 5; ++i) *fields[i] = codec::load_fixed<std::uint64_t>(in.data() + 8 * i);
         std::uint64_t left = offset;
@@ -213,6 +219,7 @@ public:
         offsets_.push_back(offsets_.back() + bytes);
         entries_.push_back(entries_.back() + entries);
     }
+    void extend_last(std::uint64_t bytes) { offsets_.back() += bytes; }
     std::string encode() const {
         std::string out;
         for (std::size_t i = 0; i < size(); ++i) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/storage/lsm/bloom_filter.hpp>
+#include <phantomdb/storage/lsm/column_scan.hpp>
 #include <phantomdb/storage/lsm/cursor.hpp>
 #include <phantomdb/storage/lsm/key_count.hpp>
 
@@ -28,6 +29,12 @@ public:
     lsn_type lsn() const { return lsn_; }
     std::optional<stored_value> get(std::string_view key) const { return state_->get(key, key_hash(key), lsn_); }
     lsm_cursor<Environment> cursor() const { return {*state_, lsn_}; }
+    /// Returns null if the store has no column groups.
+    std::unique_ptr<column_cursor> columns(column_request const& request) const {
+        if (std::ranges::none_of(state_->runs, [](auto const& run) { return !run->grouped_ranges().empty(); }))
+            return nullptr;
+        return std::make_unique<column_scan<Environment>>(state_, lsn_, request);
+    }
 
     /// `get` for many: out[i] becomes what there is under keys[i]. In the order of the keys, so that those of one block
     /// find it in the caches.

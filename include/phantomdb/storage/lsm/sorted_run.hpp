@@ -47,8 +47,15 @@ public:
             for (erased_span const& span : clipped.spans()) spans_.append(span.from, span.to, span.lsn);
             lowest_ = std::min(lowest_, file.properties().lowest);
             highest_ = std::max(highest_, file.properties().highest);
+            add_grouped_ranges(file);
         }
     }
+
+    /// The bounds of neighboring column groups. They leave out the first block of these.
+    struct key_range {
+        std::string_view from, to;
+    };
+    std::vector<key_range> const& grouped_ranges() const { return grouped_ranges_; }
 
     unsigned level() const { return level_; }
     run_role role() const { return role_; }
@@ -148,6 +155,19 @@ public:
     }
 
 private:
+    void add_grouped_ranges(file_type const& file) {
+        std::size_t previous_end = SIZE_MAX;
+        for (columnar::group_info const& group : file.groups()) {
+            std::size_t const first = group.first_block, end = first + group.blocks();
+            std::string_view const last = file.index().last(end - 1);
+            // Only groups of one table, whose keys begin with the same four bytes, are joined.
+            if (first == std::exchange(previous_end, end) && shared_prefix(grouped_ranges_.back().from, last) >= 4)
+                grouped_ranges_.back().to = last;
+            else grouped_ranges_.push_back({file.index().last(first), last});
+        }
+    }
+
+    std::vector<key_range> grouped_ranges_;
     unsigned level_;
     run_role role_;
     std::vector<piece_type> pieces_, keyed_;

@@ -97,7 +97,21 @@ public:
     lsn_type durable() const { return durable_.load(std::memory_order_acquire); }
 
     std::unique_ptr<run_writer<Environment>> make_writer(run_style style, lsn_type lowest) {
-        return std::make_unique<run_writer<Environment>>(writing_to(), next_file_.fetch_add(1), style, lowest);
+        std::unique_lock hold(shapes_mutex_);
+        std::shared_ptr<column_shapes const> shapes = shapes_;
+        hold.unlock();
+        return std::make_unique<run_writer<Environment>>(writing_to(), next_file_.fetch_add(1), style, lowest,
+                                                         std::move(shapes));
+    }
+
+    /// See `lsm_store::set_shape`.
+    void set_shape(std::uint32_t table, std::optional<std::string_view> shape) {
+        std::lock_guard const hold(shapes_mutex_);
+        if (!shape && (shapes_ == nullptr || !shapes_->contains(table))) return;
+        auto next = shapes_ != nullptr ? std::make_shared<column_shapes>(*shapes_) : std::make_shared<column_shapes>();
+        if (shape) (*next)[table] = *shape;
+        else next->erase(table);
+        shapes_ = next->empty() ? nullptr : std::move(next);
     }
     std::vector<piece_type> open_pieces(std::vector<written> const& made) {
         std::vector<piece_type> pieces;
@@ -308,6 +322,9 @@ private:
     std::atomic<std::uint64_t> read_bytes_{0}, written_bytes_{0}, file_bytes_{0}, unneeded_bytes_{0};
     std::atomic<std::uint64_t> next_file_{1};
     std::atomic<lsn_type> durable_{0};
+
+    std::mutex shapes_mutex_;
+    std::shared_ptr<column_shapes const> shapes_;  // It is null if no table is columnar.
 
     mutable std::mutex install_mutex_;
     manifest current_;
