@@ -25,6 +25,7 @@ set(units_of_engine
 set(units_of_sql
     "exec               exec/*/* table/*/*"
     "cluster            cluster/*"
+    "vectors            exec/vector/*/*"
     "dispatch           sql/dispatch/*"
     "session            sql/session/* sql/spread/*"
     "routine            sql/routine/* sql/large_objects/*"

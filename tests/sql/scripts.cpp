@@ -142,25 +142,33 @@ std::vector<sql_result> run_script(std::vector<script_statement> const& statemen
 
 /// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time. In the short
 /// form of the tests, scripts that are not about subqueries, joins or plans take just one of the single ones.
-/// A last run has so little memory that everything spills.
+/// Another run has so little memory that everything spills. The scripts that take all rewrites also run on columnar
+/// tables, with a checkpoint after each change of rows to write these as columns.
 void run_with_other_settings(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
                              phantomd_server const& server, std::string const& name) {
     std::vector<std::string> settings{"all"};
     auto const& rewrites = phantomdb::plan::rewrite_names;
     static std::regex const about_plans("subqueries|unnested|joined|common_tables|indexes|plans");
-    if (std::getenv("PHANTOMDB_LONG_TESTS") != nullptr || std::getenv("PHANTOMDB_SCRIPTS") != nullptr ||
-        std::regex_search(name, about_plans))
-        settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
+    static std::regex const changes_rows("^(INSERT|UPDATE|DELETE|MERGE|COMMIT|ALTER TABLE)");
+    std::string const columnar = "default_table_access_method=columnar";
+    bool const takes_all = std::getenv("PHANTOMDB_LONG_TESTS") != nullptr ||
+                           std::getenv("PHANTOMDB_SCRIPTS") != nullptr || std::regex_search(name, about_plans);
+    if (takes_all) settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
     else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
     for (std::string& skipped : settings) skipped.insert(0, "phantomdb.skip_rewrites=");
     settings.emplace_back("phantomdb.operator_memory=1");
+    if (takes_all) settings.push_back(columnar);
     sql_client owner(server.connection());
     for (std::string const& setting : settings) {
         INFO("with " << setting);
         REQUIRE(owner.query("drop database " + name + " with (force)").ok());
         REQUIRE(owner.query("create database " + name).ok());
         stage ours(server.connection("options='-c synchronous_commit=off -c " + setting + "' dbname=" + name), owner);
-        for (std::size_t i = 0; i < statements.size(); ++i) compare(statements[i], ours.run(statements[i]), answers[i]);
+        for (std::size_t i = 0; i < statements.size(); ++i) {
+            compare(statements[i], ours.run(statements[i]), answers[i]);
+            if (setting == columnar && std::regex_search(answers[i].tag, changes_rows))
+                REQUIRE(owner.query("checkpoint").ok());
+        }
     }
 }
 

@@ -1,8 +1,6 @@
 /// @file Defines `row_chains`: the rows of each group, in the order in which they came.
 #pragma once
 
-#include <phantomdb/base/prefetch.hpp>
-
 #include <cstdint>
 #include <vector>
 
@@ -21,8 +19,6 @@ public:
     void settle();
 
     std::uint32_t first(std::uint32_t group) const { return first_[group]; }
-    void prefetch_first(std::uint32_t group) const { prefetch_line(&first_[group]); }
-    void prefetch_next(std::uint32_t row) const { prefetch_line(&next_[row]); }
     std::uint32_t next(std::uint32_t row) const { return next_[row]; }
 
 private:

@@ -95,7 +95,10 @@ expression_row plan_compiler::row_of(std::span<node const> numbers, output_layou
 conjunction plan_compiler::condition(std::span<node const> conjuncts, output_layout const& in) {
     std::vector<node> ordered = constants_first(conjuncts);
     move_side_effects_last(ordered);
-    conjunction made(expressions(ordered, in));
+    std::vector<any_expression> conditions;
+    auto round = with_sharing(ordered, [&] { conditions = expressions(ordered, in); });
+    conjunction made(std::move(conditions));
+    made.round = std::move(round);
     for (node n : conjuncts) made.is_volatile |= is_volatile(n);
     return made;
 }
@@ -138,7 +141,7 @@ chunk_flow::order_reader plan_compiler::order(std::span<query::sort_key const> s
     return chunk_flow::order_reader(row_of(numbers, in), std::move(parts));
 }
 
-any_expression plan_compiler::expression(node number, output_layout const& in) {
+any_expression plan_compiler::expression_of_its_kind(node number, output_layout const& in) {
     check_cancelled();
     using kind = query::expression_kind;
     query::expression const& e = q_.expressions[static_cast<std::size_t>(number)];
@@ -161,7 +164,7 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
                 return std::make_unique<bm25_expression>(scoring_index(tables_, q_, arguments[2]),
                                                          row_of(arguments.first(2), in));
             }
-            return std::make_unique<call_expression>(kernel_of(e.function), expressions(arguments, in), e.type,
+            return std::make_unique<call_expression>(e.function, expressions(arguments, in), e.type,
                                                      deciding_arguments(e),
                                                      signature_of(e.function).changes() != volatility::volatile_);
         case kind::cast:
@@ -169,7 +172,7 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
         case kind::logical_and:
         case kind::logical_or:
             return std::make_unique<logical_expression>(expressions(constants_first(arguments), in),
-                                                        e.kind == kind::logical_or);
+                                                        e.kind == kind::logical_or, !pacing_.has_side_effects());
         case kind::logical_not:
             return std::make_unique<test_expression>(expression(arguments[0], in), test_expression::test::negate);
         case kind::is_null:
@@ -188,7 +191,7 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
         }
         case kind::case_when: {
             if (!e.flag) return std::make_unique<case_expression>(expressions(arguments, in), e.type);
-            auto const subject = std::make_shared<kernel_input>();
+            auto const subject = std::make_shared<column_vector>();
             std::vector<any_expression> parts;
             for (std::size_t i = 0; i + 1 < arguments.size(); i += 2) {
                 query::expression const& test = q_.expressions[arguments[i]];
@@ -196,8 +199,8 @@ any_expression plan_compiler::expression(node number, output_layout const& in) {
                 std::vector<any_expression> operands;
                 operands.push_back(std::make_unique<computed_subject>(subject));
                 operands.push_back(expression(q_.list(test.arguments)[1], in));
-                parts.push_back(std::make_unique<call_expression>(kernel_of(test.function), std::move(operands),
-                                                                  test.type, std::vector<std::size_t>{}, false));
+                parts.push_back(std::make_unique<call_expression>(test.function, std::move(operands), test.type,
+                                                                  std::vector<std::size_t>{}, false));
                 parts.push_back(expression(arguments[i + 1], in));
             }
             parts.push_back(expression(arguments.back(), in));
@@ -313,7 +316,27 @@ chunk_aggregate plan_compiler::aggregate_call(node number, output_layout const& 
     made.distinct = e.flag;
     if (e.order.count != 0) made.order = order(q_.keys(e.order), in);
     made.result = e.type;
+    if (!made.distinct && !made.order) made.total = total_kind_of(e.aggregate);
     return made;
+}
+
+chunk_aggregates plan_compiler::aggregate_calls(query::relation const& aggregation, output_layout const& in) {
+    auto const calls = q_.list(aggregation.aggregates);
+    chunk_aggregates states{std::vector<chunk_aggregate>(calls.size()), types_of(q_.list(aggregation.expressions))};
+    auto const compile_calls = [&](bool have_filter) {
+        for (std::size_t i = 0; i < calls.size(); ++i) {
+            if ((q_.expressions[calls[i]].filter != none) == have_filter)
+                states.calls[i] = aggregate_call(calls[i], in);
+        }
+    };
+    std::vector<node> arguments;
+    for (node const call : calls) {
+        auto const own = q_.list(q_.expressions[call].arguments);
+        if (q_.expressions[call].filter == none) arguments.insert(arguments.end(), own.begin(), own.end());
+    }
+    states.round = with_sharing(arguments, [&] { compile_calls(false); });
+    compile_calls(true);
+    return states;
 }
 
 }  // namespace phantomdb::exec

@@ -47,12 +47,11 @@ compiled plan_compiler::partly_aggregated(node number) {
     reading const own(*this, p);
     compiled child = compile(p.left);
     output_layout layout = columns_of_source(r.source);
-    counted_aggregates states{{{}, types_of(q_.list(r.expressions))}, &inside_->piece->groups};
+    counted_aggregates states{aggregate_calls(r, child.layout), &inside_->piece->groups};
     std::size_t column = states.recipe.key_types.size();
     for (node const call : q_.list(r.aggregates)) {
-        states.recipe.calls.push_back(aggregate_call(call, child.layout));
         if (auto const* const halves = halves_of(q_.expressions[call].aggregate)) {
-            states.recipe.calls.back().kernel = &halves->partial;
+            states.recipe.calls[column - states.recipe.key_types.size()].kernel = &halves->partial;
             layout.types[column] = {type_id::bytea};
         }
         ++column;

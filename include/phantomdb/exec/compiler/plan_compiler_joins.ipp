@@ -2,16 +2,15 @@
 #pragma once
 
 #include <phantomdb/exec/compiler/row_demand.hpp>
-#include <phantomdb/exec/operators/hash_join.hpp>
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
+#include <phantomdb/exec/vector/join/chunk_hash_join.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/apply_join.hpp>
 #include <phantomdb/exec/vector/operators/domain_join.hpp>
 #include <phantomdb/exec/vector/operators/system_lookup.hpp>
 #include <phantomdb/exec/vector/partition_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
-#include <phantomdb/exec/vector/probe_keys.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
 #include <phantomdb/exec/vector/spill/external_join.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
@@ -283,15 +282,19 @@ compiled plan_compiler::paired(node number, compiled left, compiled right) {
     if (p.kind == operator_kind::hash_join) {
         // The planner took only pairs of keys whose types hash alike.
         auto right_keys = keys(plan_.list(p.right_keys), right.layout);
-        probe_keys left_keys(keys(plan_.list(p.left_keys), left.layout), late_columns(left.scan),
-                             positions_read(plan_.list(p.left_keys), left.layout));
-        overflow.left.keys = left_keys.types();
+        probe_keys left_keys{keys(plan_.list(p.left_keys), left.layout),
+                             late_columns(left.scan),
+                             positions_read(plan_.list(p.left_keys), left.layout),
+                             {}};
+        for (node const key : plan_.list(p.left_keys)) {
+            query::expression const& e = q_.expressions[key];
+            bool const is_column = e.kind == query::expression_kind::column;
+            left_keys.positions.push_back(is_column ? left.layout.position(e.source, e.column) : -1);
+        }
+        overflow.left.keys = left_keys.reader.types();
         overflow.right.keys = right_keys.types();
-        using operation = hash_join<any_operator, any_operator, probe_keys, chunk_flow::key_reader,
-                                    chunk_flow::row_stores, chunk_flow::joiners, external_join::recipe>;
-        return {detail::erased<operation>(number, std::move(left.run), std::move(right.run), std::move(left_keys),
-                                          std::move(right_keys), std::move(rows), std::move(pairs), full,
-                                          std::move(overflow)),
+        return {detail::erased<chunk_hash_join>(number, std::move(left.run), std::move(right.run), std::move(left_keys),
+                                                std::move(right_keys), std::move(pairs), std::move(overflow)),
                 out};
     }
     if (p.kind == operator_kind::apply_join) {

@@ -17,7 +17,8 @@
 #include <phantomdb/exec/vector/operators/system_lookup.hpp>
 #include <phantomdb/exec/vector/partition_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
-#include <phantomdb/exec/vector/scan_filter.hpp>
+#include <phantomdb/exec/vector/scan/columnar_scan.hpp>
+#include <phantomdb/exec/vector/scan/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/side_effects.hpp>
@@ -28,6 +29,10 @@ plan_compiler::plan_compiler(query::query_view query, plan::plan_view plan, std:
     : q_(query), plan_(plan), tables_(tables), needed_(query.sources.size()) {
     find_needed_columns();
     trims_columns_ = std::ranges::count(q_.relations, query::relation_kind::join, &query::relation::kind) != 0;
+    expects_dictionaries_ =
+        trims_columns_ || std::ranges::any_of(tables_, [](table_binding const& table) {
+            return table.layout != nullptr && table.layout->table->method == schema::engine::columnar;
+        });
 }
 
 void plan_compiler::find_needed_columns() {
@@ -132,11 +137,28 @@ compiled plan_compiler::filtered_by(compiled child, std::span<node const> conjun
     using made = filter<any_operator, conjunction>;
     conjunction predicate = condition(conjuncts, child.layout);
     if (child.scan != nullptr && !predicate.is_volatile) {
-        std::vector<std::vector<std::size_t>> read_by;
-        for (node c : constants_first(conjuncts)) read_by.push_back(positions_read({&c, 1}, child.layout));
-        return {detail::erased<scan_filter>(number, std::move(child.run), std::move(predicate), std::move(read_by),
+        std::vector<scan_filter::condition> conditions;
+        for (node c : constants_first(conjuncts)) {
+            scan_filter::condition& next =
+                conditions.emplace_back(scan_filter::condition{positions_read({&c, 1}, child.layout)});
+            query::expression const& e = q_.expressions[c];
+            if (!child.has_stored_vectors || e.kind != query::expression_kind::call ||
+                !is_comparison(vector_operation_of(e.function)))
+                continue;
+            auto const operands = q_.list(e.arguments);
+            for (std::size_t side = 0; side < 2 && next.positions.size() == 1; ++side) {
+                node const other = operands[1 - side];
+                if (q_.expressions[operands[side]].kind != query::expression_kind::column ||
+                    plan::has_subquery(q_, other) || !positions_read({&other, 1}, child.layout).empty())
+                    continue;
+                next.comparison =
+                    side == 0 ? vector_operation_of(e.function) : commuted(vector_operation_of(e.function));
+                next.constant = expression(other, child.layout);
+            }
+        }
+        return {detail::erased<scan_filter>(number, std::move(child.run), std::move(predicate), std::move(conditions),
                                             late_columns(child.scan)),
-                child.layout, child.scan};
+                child.layout, child.scan, child.has_stored_vectors};
     }
     return {detail::erased<made>(number, std::move(child.run), std::move(predicate)), child.layout};
 }
@@ -172,6 +194,14 @@ compiled plan_compiler::scan(node number) {
             made.run = any_operator(std::move(partitions), number);
         } else if (inside_ != nullptr && is_cut(number)) {
             made = scan_of_piece(number, std::move(bounds));
+        } else if (p.any_of == none && binding.layout->table->method == schema::engine::columnar && !p.reverse &&
+                   !plan::uses_method(p.access) && (p.index == none || binding.layout->indexes[p.index].primary)) {
+            std::unique_ptr<columnar_scan> columns(new columnar_scan{
+                reader_of(p), std::move(bounds), chunks_of(layout, r.source), p.access == plan::access::full,
+                demand_on(q_, plan_, number) != row_demand::any_order});
+            made.scan = &columns->rows;
+            made.has_stored_vectors = true;
+            made.run = any_operator(std::move(columns), number);
         } else if (p.any_of == none) {
             std::unique_ptr<operation> one(new operation{reader_of(p), std::move(bounds), chunks_of(layout, r.source)});
             made.scan = &one->rows;
@@ -209,11 +239,10 @@ compiled plan_compiler::aggregated(node number) {
     compiled child = compile(p.left);
     if (needs_pacing(r)) pace(child);
     auto key_numbers = q_.list(r.expressions);
-    chunk_aggregates states;
-    states.key_types = types_of(key_numbers);
+    chunk_aggregates states = aggregate_calls(r, child.layout);
     bool keeps_row_order = needs_pacing(r);
-    for (node a : q_.list(r.aggregates)) {
-        chunk_aggregate& call = states.calls.emplace_back(aggregate_call(a, child.layout));
+    for (std::size_t i = 0; node a : q_.list(r.aggregates)) {
+        chunk_aggregate& call = states.calls[i++];
         call.collects = call.kernel->destroy != nullptr && !merges_exactly(q_.expressions[a].aggregate);
         keeps_row_order |= pacing_.has_side_effects() && plan::expression_has_side_effects(q_, a);
     }
@@ -222,6 +251,10 @@ compiled plan_compiler::aggregated(node number) {
                                  keeps_row_order);
     if (p.left_keys.count == 0)
         return {detail::erased<whole_input<grouped_batch>>(number, std::move(child.run), std::move(recipe)), layout};
+    recipe.is_clustered = std::ranges::all_of(key_numbers, [&](node key) {
+        return std::ranges::any_of(plan_.list(p.left_keys),
+                                   [&](node sorted_key) { return plan::same_expression(q_, key, sorted_key); });
+    });
     return {detail::erased<presorted<grouped_batch>>(number, std::move(child.run), presorted_keys(p, child.layout),
                                                      std::move(recipe), chunk_builder(layout.types)),
             layout};
@@ -248,7 +281,11 @@ compiled plan_compiler::simple(node number) {
             below.observed |= is_paced;
             compiled child = compile(p.left, below);
             if (is_paced) pace(child);
-            chunk_flow::projection columns(expressions(q_.list(r.expressions), child.layout));
+            std::vector<any_expression> parts;
+            auto round = with_sharing(q_.list(r.expressions),
+                                      [&] { parts = expressions(q_.list(r.expressions), child.layout); });
+            chunk_flow::projection columns(std::move(parts));
+            columns.round = std::move(round);
             for (node e : q_.list(r.expressions)) columns.is_volatile |= is_volatile(e);
             using operation = project<any_operator, chunk_flow::projection>;
             return {detail::erased<operation>(number, std::move(child.run), std::move(columns)),

@@ -37,10 +37,6 @@ struct hash_join {
         [[maybe_unused]] auto spill = overflow.make(context);
         right.run(context, [&](auto& unit) {
             right_keys.prepare(context, unit);
-            if constexpr (Overflow::kind == overflow_kind::takes_over) {
-                if (spill.takes(right_keys.keyed(unit), kept, &groups, &chains)) return flow_signal::more;
-            }
-            if constexpr (requires { right_keys.prefetch(groups, unit); }) right_keys.prefetch(groups, unit);
             Right::flow::for_each(unit, [&](auto const& row) {
                 auto&& key = right_keys.get(context, row);
                 bool null = RightKeys::is_null(key);
@@ -57,9 +53,6 @@ struct hash_join {
             });
             return flow_signal::more;
         });
-        if constexpr (Overflow::kind == overflow_kind::takes_over) {
-            if (spill.is_active()) return spill.finish(context, left, &left_keys, joiner, sink);
-        }
         chains.settle();
         if constexpr (requires { groups.settle(); }) groups.settle();
 
@@ -67,12 +60,8 @@ struct hash_join {
         if constexpr (requires { pairs.needs_right(); }) {
             if (kept.size() == 0 && pairs.needs_right()) return flow_signal::more;
         }
-        if constexpr (requires { left_keys.aim_at(groups, true); }) left_keys.aim_at(groups, pairs.needs_right());
         flow_signal answer = left.run(context, [&](auto& unit) {
             left_keys.prepare(context, unit);
-            if constexpr (requires { left_keys.prefetch(groups, unit); }) left_keys.prefetch(groups, unit);
-            if constexpr (requires { left_keys.prefetch_partners(groups, unit, chains, kept); })
-                left_keys.prefetch_partners(groups, unit, chains, kept);
             pairs.begin(unit);
             flow_signal signal = flow_signal::more;
             Left::flow::for_each(unit, [&](auto const& row) {

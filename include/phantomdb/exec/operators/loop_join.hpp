@@ -23,7 +23,7 @@ struct loop_join {
         [[maybe_unused]] auto spill = overflow.make(context);
         right.run(context, [&](auto& unit) {
             if constexpr (Overflow::kind == overflow_kind::takes_over) {
-                if (spill.takes({unit, {}, {}}, kept, nullptr, nullptr)) return flow_signal::more;
+                if (spill.takes(unit, kept)) return flow_signal::more;
             }
             Right::flow::for_each(unit, [&](auto const& row) { kept.push(context, row); });
             return flow_signal::more;

@@ -24,8 +24,8 @@ public:
           all_(all),
           hashed_(hashed) {}
 
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input const in = operand_->evaluate(context, rows), arrays = array_->evaluate(context, rows);
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector const in = operand_->evaluate(context, rows), arrays = array_->evaluate(context, rows);
         element_type_ = element_of(arrays.type);
         bool const same = arrays.stride == 0 && rows.count > 0;
         if (same && !is_null_at(arrays, rows.row(0))) {
@@ -64,7 +64,7 @@ private:
         set_.reset();
     }
 
-    nullable_datum test(dynamic_context& context, kernel_input const& in, std::size_t row) {
+    nullable_datum test(dynamic_context& context, column_vector const& in, std::size_t row) {
         datum const value = is_null_at(in, row) ? datum{} : value_at(in, row);
         auto const null = static_cast<std::uint8_t>(is_null_at(in, row));
         kernel_input const inputs[2] = {{&value, &null, 0, in.type},
@@ -78,7 +78,7 @@ private:
         return unknown ? nullable_datum{} : nullable_datum{datum{std::int64_t{all_}}};
     }
 
-    kernel_input probe(kernel_input const& in, chunk const& rows) {
+    column_vector probe(column_vector const& in, chunk const& rows) {
         if (!set_) {
             set_.emplace(datum_keys({element_type_}));
             for (std::size_t i = 0; i < elements_.size(); ++i) {

@@ -12,7 +12,7 @@ public:
     bm25_expression(schema::index_descriptor const& index, expression_row operands)
         : index_(index), operands_(std::move(operands)) {}
 
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         if (std::exchange(execution_, context.shared.execution) != context.shared.execution) queries_.clear();
         operands_.prepare(context, rows);
         detail::each_row(rows.selection, rows.count, [&](std::size_t row) {

@@ -11,8 +11,8 @@ class checked_regex final : public dynamic_expression {
 public:
     explicit checked_regex(any_expression pattern) : pattern_(std::move(pattern)) {}
 
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input const patterns = pattern_->evaluate(context, rows);
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector const patterns = pattern_->evaluate(context, rows);
         if (rows.count == 0) return patterns;
         nullable_datum const first =
             cell_at(patterns, rows.row(0));  // The planner takes no pattern that uses a column.

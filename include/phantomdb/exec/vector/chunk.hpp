@@ -4,12 +4,14 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/base/prefetch.hpp>
+#include <phantomdb/exec/vector/column_vector.hpp>
 #include <phantomdb/functions/kernel.hpp>
 #include <phantomdb/value/borrowed.hpp>
 
 #include <cstdint>
 #include <cstring>
 #include <memory>
+#include <span>
 #include <vector>
 
 namespace phantomdb::exec {
@@ -17,18 +19,42 @@ namespace phantomdb::exec {
 /// Rows in flight. Columns are borrowed: they are valid during the `sink(chunk)` call that passes them.
 /// Row numbers run over the columns; `selection`, where there is one, lists those that count, ascending.
 struct chunk {
-    std::vector<kernel_input> columns;
+    std::vector<column_vector> columns;
     std::uint16_t const* selection = nullptr;
     std::size_t count = 0;  ///< selected rows
 
     std::size_t row(std::size_t nth) const { return selection ? selection[nth] : nth; }
-    nullable_datum at(std::size_t column, std::size_t row_number) const {
-        kernel_input const& c = columns[column];
-        std::size_t place = c.stride ? row_number : 0;
-        if (c.nulls != nullptr && c.nulls[place] != 0) return {};
-        return c.values[place];
-    }
+    nullable_datum at(std::size_t column, std::size_t row_number) const { return cell_at(columns[column], row_number); }
+
+    /// Returns the number of the row behind the last selected one.
+    std::size_t extent() const { return count == 0 ? 0 : row(count - 1) + 1; }
+    /// Returns whether a SIMD loop over all rows up to `extent` is faster than a loop over the selection.
+    bool is_dense() const { return 3 * count >= extent(); }
 };
+
+/// Smaller chunks stay wide, because the set-up of the other forms would cost more than it saves.
+inline constexpr std::size_t least_vector_rows = 16;
+
+/// Lists the selected rows for which `holds(row)`, and returns their number. `out` may be the chunk's selection.
+template <class Holds>
+std::size_t select_if(chunk const& rows, std::uint16_t* out, Holds holds) {
+    std::size_t kept = 0;
+    std::size_t const count = rows.count;
+    if (std::uint16_t const* const selection = rows.selection) {
+        for (std::size_t i = 0; i < count; ++i) {
+            std::uint16_t const row = selection[i];
+            out[kept] = row;
+            kept += holds(row);
+        }
+    } else {
+#pragma GCC unroll 2
+        for (std::size_t row = 0; row < count; ++row) {
+            out[kept] = static_cast<std::uint16_t>(row);
+            kept += holds(row);
+        }
+    }
+    return kept;
+}
 
 /// One row of a chunk.
 struct chunk_row {
@@ -45,7 +71,10 @@ public:
 
     datum* values() { return reserve(), values_.get(); }
     std::uint8_t* nulls() { return reserve(), nulls_.get(); }
-    kernel_input view(sql_type type) { return {values(), nulls(), 1, type}; }
+    /// These two use the memory of `values`.
+    std::int64_t* words() { return reinterpret_cast<std::int64_t*>(values()); }
+    std::uint16_t* codes() { return reinterpret_cast<std::uint16_t*>(values()); }
+    column_vector view(sql_type type) { return {values(), nulls(), 1, type}; }
 
 private:
     void reserve() {
@@ -64,6 +93,34 @@ private:
     std::unique_ptr<datum[], release> values_;
     std::unique_ptr<std::uint8_t[]> nulls_;
     std::size_t rows_ = chunk_capacity;
+};
+
+/// Writes the datums of the selected rows. exec/vector/narrow/widening.ipp defines it.
+void widen(column_vector const& vector, chunk const& rows, datum* out);
+
+/// Returns a vector as the input of a kernel. It uses `scratch` unless the vector is wide already.
+inline kernel_input widened(column_vector const& vector, chunk const& rows, column_buffer& scratch) {
+    if (vector.form == vector_form::wide) return {vector.values, vector.nulls, vector.stride, vector.type};
+    widen(vector, rows, scratch.values());
+    return {scratch.values(), vector.nulls, 1, vector.type};
+}
+
+/// Does the same for all arguments of a call.
+class wide_inputs {
+public:
+    /// The result is valid until the next call.
+    std::span<kernel_input const> of(std::span<column_vector const> vectors, chunk const& rows) {
+        if (inputs_.size() != vectors.size()) [[unlikely]] {
+            scratch_.resize(vectors.size());
+            inputs_.resize(vectors.size());
+        }
+        for (std::size_t i = 0; i < vectors.size(); ++i) inputs_[i] = widened(vectors[i], rows, scratch_[i]);
+        return inputs_;
+    }
+
+private:
+    std::vector<kernel_input> inputs_;
+    std::vector<column_buffer> scratch_;
 };
 
 /// A chunk that owns its columns: what operators that make rows one by one fill and pass on.

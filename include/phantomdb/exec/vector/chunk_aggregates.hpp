@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/chunk_flow.hpp>
+#include <phantomdb/exec/vector/narrow/totals.hpp>
 #include <phantomdb/exec/vector/spill/aggregate_input.hpp>
 #include <phantomdb/functions/aggregate.hpp>
 
@@ -31,12 +32,15 @@ struct chunk_aggregate {
     std::optional<chunk_flow::order_reader> order;  ///< ORDER BY inside the call
     sql_type result{};
     bool collects = false;  ///< Its state grows with each row.
+    total_kind total = total_kind::none;
+    wide_inputs wide_arguments;
 };
 
 /// The recipe; `make` gives the states for one run.
 struct chunk_aggregates {
     std::vector<chunk_aggregate> calls;
     std::vector<sql_type> key_types;
+    std::shared_ptr<evaluation_round> round{};  ///< The calls without a FILTER may share expressions.
 
     class states {
     public:
@@ -77,6 +81,8 @@ struct chunk_aggregates {
             size_ = groups;
         }
         void assign(chunk_row const& row, std::uint32_t group) { numbers_[row.number] = group; }
+        /// The caller may also write the group of each row here.
+        std::uint32_t* group_numbers() { return numbers_.data(); }
         void add(dynamic_context& context, chunk const& unit) { add(context, unit, numbers_.data()); }
         void add_all(dynamic_context& context, chunk const& unit) { add(context, unit, nullptr); }
 
@@ -122,25 +128,40 @@ struct chunk_aggregates {
         };
 
         void add(dynamic_context& context, chunk const& unit, std::uint32_t const* groups) {
+            if (recipe_.round != nullptr) ++*recipe_.round;
+            totals_.forget_rows();
             for (std::size_t i = 0; i < columns_.size(); ++i) {
                 chunk_aggregate& call = recipe_.calls[i];
-                column& c = columns_[i];
-                chunk rows = unit;
-                call.filter.narrow(context, rows);
-                if (rows.count == 0) continue;
-                call.arguments.prepare(context, rows);
-                if (c.kernel->destroy != nullptr && groups != nullptr) count_retained(call, rows, c.text);
-                aggregate_rows const work{call.arguments.inputs(), rows.selection, rows.count,
-                                          c.bytes.get(),           c.stride,       groups};
-                if (!call.distinct && !call.order) {
-                    call.kernel->add(context.call, work);
+                if (call.filter.empty()) {
+                    add_call(context, call, columns_[i], unit, groups);
                     continue;
                 }
-                if (!c.input)
-                    c.input = std::make_unique<aggregate_input>(*call.kernel, call.argument_types, call.distinct,
-                                                                call.order ? &*call.order : nullptr, context.spill());
-                c.input->add(context, rows, work);
+                chunk rows = unit;
+                call.filter.narrow(context, rows);
+                totals_.forget_rows();
+                add_call(context, call, columns_[i], rows, groups);
+                totals_.forget_rows();
             }
+        }
+
+        void add_call(dynamic_context& context, chunk_aggregate& call, column& c, chunk const& rows,
+                      std::uint32_t const* groups) {
+            if (rows.count == 0) return;
+            call.arguments.prepare(context, rows);
+            std::span<column_vector const> const arguments = call.arguments.inputs();
+            aggregate_rows work{{}, rows.selection, rows.count, c.bytes.get(), c.stride, groups};
+            if (call.total != total_kind::none && rows.count >= least_vector_rows &&
+                totals_.add(call.total, arguments, work, groups != nullptr ? size_ : 1))
+                return;
+            if (c.kernel->destroy != nullptr && groups != nullptr) count_retained(call, rows, c.text);
+            if (!call.distinct && !call.order) {
+                work.inputs = call.wide_arguments.of(arguments, rows);
+                return call.kernel->add(context.call, work);
+            }
+            if (!c.input)
+                c.input = std::make_unique<aggregate_input>(*call.kernel, call.argument_types, call.distinct,
+                                                            call.order ? &*call.order : nullptr, context.spill());
+            c.input->add(context, rows, arguments, work);
         }
 
         /// Estimates what an aggregate such as `string_agg` or `max` keeps outside of its states.
@@ -170,6 +191,7 @@ struct chunk_aggregates {
         chunk_aggregates& recipe_;
         std::vector<column> columns_;
         std::vector<std::uint32_t> numbers_;
+        narrow_totals totals_;
         std::vector<nullable_datum> results_;
         std::size_t size_ = 0, collected_bytes_ = 0;
         bool ordered_done_ = false;

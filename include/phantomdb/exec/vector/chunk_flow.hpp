@@ -144,17 +144,17 @@ struct chunk_flow {
         key_reader(expression_row expressions, std::vector<sql_type> types)
             : expressions_(std::move(expressions)), types_(std::move(types)) {}
         void prepare(context& c, chunk const& unit) {
-            expressions_.prepare(c, unit);
-            hash_keys(expressions_.inputs(), types_, unit, hashes_);
+            evaluate(c, unit);
+            hash(unit);
         }
-        /// Has the processor fetch what looking for the prepared keys in a large table will read.
+        /// These are the two steps of `prepare`.
+        std::span<column_vector const> evaluate(context& c, chunk const& unit) {
+            expressions_.prepare(c, unit);
+            return expressions_.inputs();
+        }
+        void hash(chunk const& unit) { hash_keys(expressions_.inputs(), types_, unit, hashes_); }
         void prefetch(group_table<datum_keys> const& table, chunk const& unit) const {
-            if (table.size() < cached_keys) return;
-            for (std::size_t i = 0; i < unit.count; ++i) table.prefetch(hashes_[unit.row(i)]);
-            for (std::size_t i = 0; i < unit.count; ++i) {
-                std::uint32_t const group = table.likely_group(hashes_[unit.row(i)]);
-                if (group != table.none) table.policy().kept().prefetch(group);
-            }
+            prefetch_groups(table, hashes_, unit);
         }
         hashed_key get(context&, chunk_row const& r) const {
             return {expressions_.inputs(), r.number, hashes_[r.number]};
@@ -164,15 +164,13 @@ struct chunk_flow {
         group_table<datum_keys> make_table() const { return group_table<datum_keys>(datum_keys(types_)); }
         std::size_t size() const { return types_.size(); }
         static bool is_null(hashed_key const& key) {
-            for (kernel_input const& column : key.columns) {
+            for (column_vector const& column : key.columns) {
                 if (is_null_at(column, key.row)) return true;
             }
             return false;
         }
 
-    protected:
-        static constexpr std::uint32_t cached_keys = 8192;
-
+    private:
         expression_row expressions_;
         std::vector<sql_type> types_;
         std::vector<std::uint64_t> hashes_;  ///< by row

@@ -10,6 +10,7 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/vector/dynamic_expression.hpp>
+#include <phantomdb/exec/vector/join/column_store.hpp>
 #include <phantomdb/query/ir.hpp>
 
 #include <algorithm>
@@ -28,13 +29,18 @@ struct join_recipe {
     bool one_by_one = false;                ///< each pair is judged and passed on at once: exec/vector/row_pacing.hpp
 };
 
+/// Stands for a right row that the joiner reads from its `column_store`, by the row's number.
+struct stored_partner {};
+
 /// For each unit: `begin`, then for its rows in their order any number of `candidate`s, then `end`. Right rows have `at(column)`; their number
 /// is told by the caller. Where a right row `is_borrowed`, its text is gone with the next candidate, and is copied. Semi and anti joins that are
 /// not mirrored pass on the left units as they are.
 class chunk_joiner {
 public:
-    explicit chunk_joiner(join_recipe& recipe)
+    /// With a `store`, which is borrowed, each candidate is a `stored_partner`.
+    explicit chunk_joiner(join_recipe& recipe, column_store const* store = nullptr)
         : recipe_(recipe),
+          store_(store),
           left_width_(recipe.left_columns.size()),
           tests_(recipe.kind == query::join_kind::semi || recipe.kind == query::join_kind::anti),
           pads_(recipe.kind != query::join_kind::inner && !tests_ && !recipe.mirrored),
@@ -65,17 +71,28 @@ public:
         }
         if (tests_ && recipe_.mirrored && is_marked(right_number)) return pace_.step(), flow_signal::more;
         if (pads_ && pad_before(c, left.number, sink) == flow_signal::stop) return flow_signal::stop;
-        for (std::size_t i = left_width_; i < out_.width(); ++i) {
-            nullable_datum cell = right.at(i - left_width_);
-            if constexpr (is_borrowed<Right>) {
-                if (!cell.null && borrows_bytes(out_.type(i), cell.value)) {
-                    cell.value = kept_in(texts_, out_.type(i), cell.value);
-                    text_bytes_ += borrowed_bytes(out_.type(i), cell.value).size();
-                }
-            }
-            out_.put(i, cell);
-        }
+        if constexpr (!std::is_same_v<Right, stored_partner>) copy_right_row(right);
         return add_pair(c, left.number, static_cast<std::uint32_t>(right_number), sink);
+    }
+
+    /// Returns whether `add_pairs` may be called in the place of `candidate`.
+    bool takes_batches() const { return store_ != nullptr && !tests_ && !pads_ && !recipe_.one_by_one; }
+
+    /// Passes on the pairs of `lefts[i]` and `rights[i]`. Unless a left row `repeats`, the left vectors are not copied: the
+    /// right values are put beside them.
+    template <class Sink>
+    flow_signal add_pairs(dynamic_context& c, std::span<std::uint16_t const> lefts, std::uint32_t const* rights,
+                          bool repeats, Sink& sink) {
+        is_in_place_ = !repeats && (!marks_right_ || recipe_.condition.empty());
+        for (std::size_t count = 0; !lefts.empty(); lefts = lefts.subspan(count), rights += count) {
+            count = std::min(lefts.size(), batch_);
+            if (count == batch_) batch_ = std::min(batch_ * 2, chunk_capacity);
+            lefts_.assign(lefts.data(), lefts.data() + count);
+            rights_.assign(rights, rights + count);
+            out_.set_size(count);
+            if (settle(c, sink) == flow_signal::stop) return flow_signal::stop;
+        }
+        return flow_signal::more;
     }
 
     /// Passes on what was paired so far.
@@ -85,7 +102,8 @@ public:
         chunk& rows = judge(c);
         flow_signal const signal = tests_ || rows.count == 0 ? flow_signal::more : sink(rows);
         out_.clear();
-        pairs_.clear();
+        lefts_.clear();
+        rights_.clear();
         texts_.reset();
         text_bytes_ = 0;
         return signal;
@@ -107,7 +125,7 @@ public:
     }
 
     /// Returns the left row from which a row comes that the sink is looking at.
-    std::size_t left_row_of(std::size_t row) const { return tests_ ? row : pairs_[row].left; }
+    std::size_t left_row_of(std::size_t row) const { return tests_ ? row : lefts_[row]; }
     bool passes_left_units() const { return tests_ && !recipe_.mirrored; }
     /// Returns whether `unmatched_right` passes this row on.
     bool keeps_right(std::size_t number) const { return is_marked(number) == (recipe_.kind == query::join_kind::semi); }
@@ -132,13 +150,23 @@ public:
 
 private:
     static constexpr std::size_t most_text_bytes = std::size_t{1} << 20;
-    static constexpr std::uint32_t padding = 0xffffffffu;
+    static constexpr std::uint32_t padding = column_store::no_row;
     template <class Right>
     static constexpr bool is_borrowed = requires { requires Right::is_borrowed; };
 
-    struct row_pair {
-        std::uint32_t left, right;
-    };
+    template <class Right>
+    void copy_right_row(Right const& right) {
+        for (std::size_t i = left_width_; i < out_.width(); ++i) {
+            nullable_datum cell = right.at(i - left_width_);
+            if constexpr (is_borrowed<Right>) {
+                if (!cell.null && borrows_bytes(out_.type(i), cell.value)) {
+                    cell.value = kept_in(texts_, out_.type(i), cell.value);
+                    text_bytes_ += borrowed_bytes(out_.type(i), cell.value).size();
+                }
+            }
+            out_.put(i, cell);
+        }
+    }
 
     bool is_marked(std::size_t right) const { return right < right_matched_.size() && right_matched_[right]; }
     /// Returns false if it was marked already.
@@ -150,7 +178,8 @@ private:
 
     template <class Sink>
     flow_signal add_pair(dynamic_context& c, std::size_t left, std::uint32_t right, Sink& sink) {
-        pairs_.push_back({static_cast<std::uint32_t>(left), right});
+        lefts_.push_back(static_cast<std::uint16_t>(left));
+        rights_.push_back(right);
         out_.next_row();
         if (out_.size() < batch_ && text_bytes_ < most_text_bytes) return flow_signal::more;
         if (!tests_ && !recipe_.one_by_one) batch_ = std::min(batch_ * 2, chunk_capacity);
@@ -162,34 +191,34 @@ private:
     flow_signal pad_before(dynamic_context& c, std::size_t row, Sink& sink) {
         while (padded_ < unit_->count && unit_->row(padded_) < row) {
             std::size_t const left = unit_->row(padded_++);
-            if (recipe_.condition.empty() && !pairs_.empty() && pairs_.back().left == left) continue;
-            for (std::size_t i = left_width_; i < out_.width(); ++i) out_.put(i, {});
+            if (recipe_.condition.empty() && !lefts_.empty() && lefts_.back() == left) continue;
+            for (std::size_t i = left_width_; store_ == nullptr && i < out_.width(); ++i) out_.put(i, {});
             if (add_pair(c, left, padding, sink) == flow_signal::stop) return flow_signal::stop;
         }
         return flow_signal::more;
     }
 
-    void copy_left_columns() {
+    chunk& paired_rows() {
+        chunk& rows = out_.take();
         for (std::size_t k = 0; k < left_width_; ++k) {
-            kernel_input const from = unit_->columns[recipe_.left_columns[k]];
-            datum* values = out_.buffer(k).values();
-            std::uint8_t* nulls = out_.buffer(k).nulls();
-            for (row_pair const pair : pairs_) {
-                *values++ = value_at(from, pair.left);
-                *nulls++ = is_null_at(from, pair.left);
-            }
+            column_vector const& from = unit_->columns[recipe_.left_columns[k]];
+            rows.columns[k] = is_in_place_ ? from : gather_rows(from, lefts_, out_.buffer(k));
         }
+        // Rows without gaps need no selection.
+        if (is_in_place_ && lefts_.back() + std::size_t{1} != lefts_.size()) rows.selection = lefts_.data();
+        for (std::size_t k = left_width_; store_ != nullptr && k < out_.width(); ++k)
+            rows.columns[k] = store_->gather(k - left_width_, rights_, rows.selection, pads_, out_.buffer(k));
+        return rows;
     }
 
     /// The pairs gathered so far that are rows of the join.
     chunk& judge(dynamic_context& c) {
         c.call.check_cancelled();  // a join that finds nothing has nobody above it who looks
-        copy_left_columns();
-        chunk& rows = out_.take();
+        chunk& rows = paired_rows();
         if (pads_) {
             candidates_.clear();
-            for (std::size_t i = 0; i < pairs_.size(); ++i) {
-                if (pairs_[i].right != padding) candidates_.push_back(static_cast<std::uint16_t>(i));
+            for (std::size_t i = 0; i < rights_.size(); ++i) {
+                if (rights_[i] != padding) candidates_.push_back(static_cast<std::uint16_t>(i));
             }
             rows.selection = candidates_.data();
             rows.count = candidates_.size();
@@ -197,20 +226,20 @@ private:
         recipe_.condition.narrow(c, rows);
         if (recipe_.kind == query::join_kind::inner) return rows;
         for (std::size_t i = 0; i < rows.count; ++i) {
-            row_pair const pair = pairs_[rows.row(i)];
-            if (marks_right_) mark_right(pair.right);
+            std::size_t const pair = is_in_place_ ? i : rows.row(i);
+            if (marks_right_) mark_right(rights_[pair]);
             if (recipe_.mirrored) continue;
-            if (matched_[pair.left] != 0 && recipe_.kind == query::join_kind::single) {
+            if (matched_[lefts_[pair]] != 0 && recipe_.kind == query::join_kind::single) {
                 raise(errc::cardinality_violation, "more than one row returned by a subquery used as an expression");
             }
-            matched_[pair.left] = 1;
+            matched_[lefts_[pair]] = 1;
         }
         if (!pads_) return rows;
         chosen_.clear();
-        for (std::size_t i = 0, next = 0; i < pairs_.size(); ++i) {
+        for (std::size_t i = 0, next = 0; i < rights_.size(); ++i) {
             bool const holds = next < rows.count && rows.row(next) == i;
             next += holds;
-            if (holds || (pairs_[i].right == padding && matched_[pairs_[i].left] == 0))
+            if (holds || (rights_[i] == padding && matched_[lefts_[i]] == 0))
                 chosen_.push_back(static_cast<std::uint16_t>(i));
         }
         rows.selection = chosen_.data();
@@ -219,13 +248,16 @@ private:
     }
 
     join_recipe& recipe_;
+    column_store const* store_;
     std::size_t left_width_;
     bool tests_, pads_, marks_right_;
+    bool is_in_place_ = false;
     /// Small at first, for a LIMIT above; and for tests, which the first partner ends.
     std::size_t batch_ = recipe_.one_by_one ? 1 : 64;
     chunk_builder out_;
-    std::vector<row_pair> pairs_;  ///< in `out_`
-    arena texts_;                  ///< of these, `text_bytes_` in all
+    std::vector<std::uint16_t> lefts_;  ///< These two have the pairs in `out_`.
+    std::vector<std::uint32_t> rights_;
+    arena texts_;  ///< of these, `text_bytes_` in all
     std::size_t text_bytes_ = 0;
     chunk const* unit_ = nullptr;
     std::size_t padded_ = 0;  ///< rows of the unit

@@ -26,7 +26,7 @@ inline std::uint64_t with_cell(std::uint64_t running, type_id type, nullable_dat
 
 /// The key of one row of some vectors, and its hash.
 struct hashed_key {
-    std::span<kernel_input const> columns;
+    std::span<column_vector const> columns;
     std::size_t row;
     std::uint64_t hash;
 
@@ -35,27 +35,8 @@ struct hashed_key {
 };
 
 /// Hashes the keys of all selected rows, a column at a time. `hashes` is by row.
-inline void hash_keys(std::span<kernel_input const> columns, std::span<sql_type const> types, chunk const& rows,
-                      std::vector<std::uint64_t>& hashes) {
-    std::size_t const count = rows.count;
-    if (count == 0) return;
-    if (hashes.size() <= rows.row(count - 1)) hashes.resize(rows.row(count - 1) + 1);
-    for (std::size_t k = 0; k < columns.size(); ++k) {
-        auto const hash_by = [&](auto word_of) {
-            detail::column_reader const column(columns[k]);
-            detail::each_row(rows.selection, count, [=, running = hashes.data()](std::size_t row) {
-                std::uint64_t const word =
-                    column.is_null(row) ? null_key_word : word_of(column.values[row & column.mask]);
-                running[row] = mix_hash(k == 0 ? first_key_hash : running[row], word);
-            });
-        };
-        type_id const type = types[k].id;
-        if (physical_of(type) == physical::integer)
-            hash_by([](datum const& d) { return static_cast<std::uint64_t>(d.i); });
-        else if (is_plain_text(type)) hash_by([](datum const& d) { return hash_of(d.t); });
-        else hash_by([type](datum const& d) { return hash_of(type, d); });
-    }
-}
+void hash_keys(std::span<column_vector const> columns, std::span<sql_type const> types, chunk const& rows,
+               std::vector<std::uint64_t>& hashes);
 
 /// A `group_table` policy for rows of values of known types, as spans or as `hashed_key`s. Nulls are equal to each other (GROUP BY, DISTINCT);
 /// joins leave keys with nulls out beforehand.
@@ -104,5 +85,17 @@ private:
 
     tuple_store kept_;
 };
+
+/// Has the processor fetch what looking for the selected rows in a large table will read.
+inline void prefetch_groups(group_table<datum_keys> const& table, std::span<std::uint64_t const> hashes,
+                            chunk const& rows) {
+    constexpr std::uint32_t cached_groups = 8192;
+    if (table.size() < cached_groups) return;
+    for (std::size_t i = 0; i < rows.count; ++i) table.prefetch(hashes[rows.row(i)]);
+    for (std::size_t i = 0; i < rows.count; ++i) {
+        std::uint32_t const group = table.likely_group(hashes[rows.row(i)]);
+        if (group != table.none) table.policy().kept().prefetch(group);
+    }
+}
 
 }  // namespace phantomdb::exec

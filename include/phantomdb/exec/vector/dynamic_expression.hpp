@@ -16,48 +16,23 @@ public:
     virtual ~dynamic_expression() = default;
     /// Values for the selected rows; those of other rows are undefined. Valid until the next call, and no longer than the
     /// chunk and the scratch memory of `context`.
-    virtual kernel_input evaluate(dynamic_context& context, chunk const& rows) = 0;
-    /// Of a condition: lists the selected rows for which it is true, and returns their number. `out` may be the chunk's selection.
+    virtual column_vector evaluate(dynamic_context& context, chunk const& rows) = 0;
+    /// Of a condition: lists the selected rows for which it is true, and returns their number. `out` has
+    /// `chunk_capacity` elements, and may be the chunk's selection.
     virtual std::size_t select(dynamic_context& context, chunk const& rows, std::uint16_t* out) {
         return select_true(evaluate(context, rows), rows, out);
     }
 
 protected:
-    template <class Holds>
-    static std::size_t select_if(chunk const& rows, std::uint16_t* out, Holds holds) {
-        std::size_t kept = 0;
-        std::size_t const count = rows.count;
-        auto const test = [&](std::size_t row) {
-            out[kept] = static_cast<std::uint16_t>(row);
-            kept += holds(row);
-        };
-        if (std::uint16_t const* const selection = rows.selection) {
-            for (std::size_t i = 0; i < count; ++i) test(selection[i]);
-        } else {
-            for (std::size_t row = 0; row < count; ++row) test(row);
-        }
-        return kept;
-    }
-    static std::size_t select_true(kernel_input const& truths, chunk const& rows, std::uint16_t* out) {
-        return select_if(rows, out, [held = detail::column_reader(truths)](std::size_t row) {
-            return !held.is_null(row) && held.get<bool>(row);
-        });
+    static std::size_t select_true(column_vector const& truths, chunk const& rows, std::uint16_t* out) {
+        return select_if(rows, out, [&truths](std::size_t row) { return is_true_at(truths, row); });
     }
 };
 
 using any_expression = std::unique_ptr<dynamic_expression>;
 
-inline bool is_null_at(kernel_input const& v, std::size_t row) {
-    return v.nulls != nullptr && v.nulls[v.stride ? row : 0] != 0;
-}
-inline datum const& value_at(kernel_input const& v, std::size_t row) { return v.values[v.stride ? row : 0]; }
-inline nullable_datum cell_at(kernel_input const& v, std::size_t row) {
-    if (is_null_at(v, row)) return {};
-    return value_at(v, row);
-}
-inline bool is_true_at(kernel_input const& v, std::size_t row) {
-    return !is_null_at(v, row) && value_at(v, row).i != 0;
-}
+/// Counts the chunks for which an operator has computed its expressions: see shared_expression.hpp.
+using evaluation_round = std::uint64_t;
 
 /// Conditions that must all hold. Narrows the selection of a chunk.
 class conjunction {
@@ -66,19 +41,21 @@ public:
     explicit conjunction(std::vector<any_expression> conditions) : conditions_(std::move(conditions)) {}
 
     bool empty() const { return conditions_.empty(); }
-    bool is_volatile = false;  ///< evaluating it twice does something twice
+    bool is_volatile = false;                 ///< evaluating it twice does something twice
+    std::shared_ptr<evaluation_round> round;  ///< It is null unless an expression is repeated.
 
     /// Leaves only the rows for which every condition is true. The selection lives in this object.
     void narrow(dynamic_context& context, chunk& rows) {
-        narrow(context, rows, [](std::size_t) {});
+        narrow(context, rows, [](std::size_t) { return false; });
     }
-    /// The same; calls `before(n)` before condition n is computed.
+    /// The same; calls `before(n)` before condition n is computed. If that returns true, it has applied the condition.
     template <class Before>
     void narrow(dynamic_context& context, chunk& rows, Before const& before) {
+        if (round != nullptr) ++*round;
         for (std::size_t n = 0; n < conditions_.size() && rows.count != 0; ++n) {
-            before(n);
+            if (before(n)) continue;
             std::size_t const kept = conditions_[n]->select(context, rows, selection_.data());
-            rows.selection = selection_.data();
+            if (kept != rows.count) rows.selection = selection_.data();
             rows.count = kept;
         }
     }
@@ -95,9 +72,11 @@ public:
     explicit expression_row(std::vector<any_expression> parts) : parts_(std::move(parts)), cells_(parts_.size()) {}
 
     std::size_t size() const { return parts_.size(); }
-    bool is_volatile = false;  ///< evaluating it twice does something twice
+    bool is_volatile = false;                 ///< evaluating it twice does something twice
+    std::shared_ptr<evaluation_round> round;  ///< It is null unless an expression is repeated.
 
     void prepare(dynamic_context& context, chunk const& rows) {
+        if (round != nullptr) ++*round;
         inputs_.clear();
         for (auto& part : parts_) inputs_.push_back(part->evaluate(context, rows));
     }
@@ -105,11 +84,11 @@ public:
         for (std::size_t i = 0; i < inputs_.size(); ++i) cells_[i] = cell_at(inputs_[i], row);
         return cells_;
     }
-    std::vector<kernel_input> const& inputs() const { return inputs_; }
+    std::vector<column_vector> const& inputs() const { return inputs_; }
 
 private:
     std::vector<any_expression> parts_;
-    std::vector<kernel_input> inputs_;
+    std::vector<column_vector> inputs_;
     std::vector<nullable_datum> cells_;
 };
 

@@ -5,6 +5,7 @@
 
 #include <phantomdb/exec/vector/datum_key.hpp>
 #include <phantomdb/exec/vector/dynamic_expression.hpp>
+#include <phantomdb/exec/vector/narrow/operations.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/compare.hpp>
@@ -21,7 +22,7 @@ public:
     explicit constant_expression(value held) : held_(std::move(held)), null_(held_.is_null()) {
         if (!null_) cell_ = held_.raw();
     }
-    kernel_input evaluate(dynamic_context&, chunk const&) override {
+    column_vector evaluate(dynamic_context&, chunk const&) override {
         return {&cell_, null_ ? &null_ : nullptr, 0, held_.type()};
     }
 
@@ -36,7 +37,7 @@ class slot_expression final : public dynamic_expression {
 public:
     enum class where : std::uint8_t { parameters, outer };
     slot_expression(where place, std::size_t slot, sql_type type) : place_(place), slot_(slot), type_(type) {}
-    kernel_input evaluate(dynamic_context& context, chunk const&) override {
+    column_vector evaluate(dynamic_context& context, chunk const&) override {
         if (place_ == where::parameters) {
             if (slot_ >= context.shared.parameters.size())
                 throw error(errc::internal_error, "no value for parameter " + std::to_string(slot_ + 1));
@@ -59,8 +60,8 @@ private:
 class column_expression final : public dynamic_expression {
 public:
     column_expression(std::size_t position, sql_type type) : position_(position), type_(type) {}
-    kernel_input evaluate(dynamic_context&, chunk const& rows) override {
-        kernel_input column = rows.columns[position_];
+    column_vector evaluate(dynamic_context&, chunk const& rows) override {
+        column_vector column = rows.columns[position_];
         column.type = type_;
         return column;
     }
@@ -88,41 +89,26 @@ class call_expression final : public computed_expression {
 public:
     /// `deciding`: constant arguments of a strict function. Where one is null, the others are not computed and cannot fail.
     /// `same`: equal arguments give equal results while the statement runs.
-    call_expression(kernel run, std::vector<any_expression> arguments, sql_type type, std::vector<std::size_t> deciding,
-                    bool same)
+    call_expression(function_id function, std::vector<any_expression> arguments, sql_type type,
+                    std::vector<std::size_t> deciding, bool same)
         : computed_expression(type),
-          run_(run),
+          run_(kernel_of(function)),
+          operation_(vector_operation_of(function)),
           same_(same),
           arguments_(std::move(arguments)),
           deciding_(std::move(deciding)),
           inputs_(arguments_.size()) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         if (prepare(context, rows)) return compute(context, rows);
         for (std::size_t r = 0; r < rows.count; ++r) put(rows.row(r), {});
         return out_.view(type_);
     }
-    /// Integers, dates and their kin are compared straight into the selection.
     std::size_t select(dynamic_context& context, chunk const& rows, std::uint16_t* out) override {
         if (!prepare(context, rows)) return 0;
-        std::size_t kept = 0;
-        auto const selects = [&](function_id comparison, auto holds) {
-            if (run_ != kernel_of(comparison)) return false;  // all types that lie in `datum::i` share these kernels
-            detail::column_reader const a(inputs_[0]), b(inputs_[1]);
-            auto const test = [=](std::size_t row) {
-                return holds(a.get<std::int64_t>(row), b.get<std::int64_t>(row));
-            };
-            auto const test_unless_null = [=](std::size_t row) {
-                return !a.is_null(row) && !b.is_null(row) && test(row);
-            };
-            kept = a.nulls || b.nulls ? select_if(rows, out, test_unless_null) : select_if(rows, out, test);
-            return true;
-        };
-        using enum function_id;
-        bool const is_done =
-            rows.count > 1 && (selects(int8_eq, std::equal_to()) || selects(int8_ne, std::not_equal_to()) ||
-                               selects(int8_lt, std::less()) || selects(int8_le, std::less_equal()) ||
-                               selects(int8_gt, std::greater()) || selects(int8_ge, std::greater_equal()));
-        return is_done ? kept : select_true(compute(context, rows), rows, out);
+        if (operation_ != vector_operation::none && rows.count > 1) {
+            if (auto const kept = select_by(operation_, inputs_[0], inputs_[1], rows, out, out_)) return *kept;
+        }
+        return select_true(compute(context, rows), rows, out);
     }
 
 private:
@@ -134,32 +120,42 @@ private:
         for (std::size_t i = 0; i < arguments_.size(); ++i) inputs_[i] = arguments_[i]->evaluate(context, rows);
         return true;
     }
-    kernel_input compute(dynamic_context& context, chunk const& rows) {
+    column_vector compute(dynamic_context& context, chunk const& rows) {
+        if (is_arithmetic(operation_) && (inputs_[0].is_narrow() || inputs_[1].is_narrow())) {
+            if (auto const result = compute_narrow(operation_, inputs_[0], inputs_[1], rows, type_, out_))
+                return *result;
+        }
+        std::span<kernel_input const> const inputs = wide_.of(inputs_, rows);
         if (same_ && rows.count > 0 &&
-            std::ranges::all_of(inputs_, [](kernel_input const& in) { return in.stride == 0; })) {
-            run_(context.call, {inputs_, nullptr, 1, out_.values(), out_.nulls(), type_});
-            kernel_input once = out_.view(type_);
+            std::ranges::all_of(inputs_, [](column_vector const& in) { return in.stride == 0; })) {
+            run_(context.call, {inputs, nullptr, 1, out_.values(), out_.nulls(), type_});
+            column_vector once = out_.view(type_);
             once.stride = 0;
             if (once.nulls[0] == 0) once.nulls = nullptr;
             return once;
         }
-        run_(context.call, {inputs_, rows.selection, rows.count, out_.values(), out_.nulls(), type_});
+        run_(context.call, {inputs, rows.selection, rows.count, out_.values(), out_.nulls(), type_});
         return out_.view(type_);
     }
 
     kernel run_;
+    vector_operation operation_;
     bool same_;
     std::vector<any_expression> arguments_;
     std::vector<std::size_t> deciding_;
-    std::vector<kernel_input> inputs_;
+    std::vector<column_vector> inputs_;
+    wide_inputs wide_;
 };
 
 class cast_expression final : public computed_expression {
 public:
     cast_expression(any_expression operand, sql_type from, sql_type to, bool is_explicit)
         : computed_expression(to), operand_(std::move(operand)), from_(from), explicit_(is_explicit) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input in = operand_->evaluate(context, rows);
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector in = operand_->evaluate(context, rows);
+        if (in.is_narrow()) {
+            if (auto const same_words = cast_narrow(in, from_, type_)) return *same_words;
+        }
         bool const is_one_value = in.stride == 0 && rows.count > 0;
         for (std::size_t i = 0; i < (is_one_value ? 1 : rows.count); ++i) {
             std::size_t row = is_one_value ? 0 : rows.row(i);
@@ -168,7 +164,7 @@ public:
                 put(row, cast(value_at(in, row), from_, type_, context.call.memory, context.call.settings,
                               explicit_ ? cast_context::explicit_only : cast_context::assignment));
         }
-        kernel_input result = out_.view(type_);
+        column_vector result = out_.view(type_);
         if (is_one_value) result.stride = 0;
         return result;
     }
@@ -182,14 +178,35 @@ private:
 /// AND, OR: left to right, each operand only for the rows that are still open.
 class logical_expression final : public computed_expression {
 public:
-    logical_expression(std::vector<any_expression> operands, bool any)
-        : computed_expression({type_id::boolean, -1}), operands_(std::move(operands)), any_(any) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    /// With `may_skip`, `select` does not compute the operands of an AND that follow a null.
+    logical_expression(std::vector<any_expression> operands, bool any, bool may_skip)
+        : computed_expression({type_id::boolean, -1}), operands_(std::move(operands)), any_(any), may_skip_(may_skip) {}
+
+    std::size_t select(dynamic_context& context, chunk const& rows, std::uint16_t* out) override {
+        if (!may_skip_ || rows.count < least_vector_rows) return dynamic_expression::select(context, rows, out);
+        selection_.resize(chunk_capacity);
+        std::uint8_t* const is_true = out_.nulls();
+        if (any_) std::fill_n(is_true, rows.extent(), 0);
+        chunk open = rows;
+        for (std::size_t i = 0; i < operands_.size() && open.count != 0; ++i) {
+            std::uint16_t* const chosen = any_ ? out_.codes() : selection_.data();
+            std::size_t count = operands_[i]->select(context, open, chosen);
+            if (any_) {
+                for (std::uint16_t const row : std::span(chosen, count)) is_true[row] = 1;
+                count = select_if(open, selection_.data(), [=](std::size_t row) { return is_true[row] == 0; });
+            }
+            if (count != open.count) open.selection = selection_.data();
+            open.count = count;
+        }
+        if (any_) return select_if(rows, out, [=](std::size_t row) { return is_true[row] != 0; });
+        return select_if(open, out, [](std::size_t) { return true; });
+    }
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         for (std::size_t i = 0; i < rows.count; ++i) put_bool(rows.row(i), !any_);
         chunk open = rows;
         for (auto& operand : operands_) {
             if (open.count == 0) break;
-            kernel_input v = operand->evaluate(context, open);
+            column_vector v = operand->evaluate(context, open);
             std::size_t kept = 0;
             if (selection_.empty()) selection_.resize(chunk_capacity);
             for (std::size_t i = 0; i < open.count; ++i) {
@@ -210,7 +227,7 @@ public:
 
 private:
     std::vector<any_expression> operands_;
-    bool any_;
+    bool any_, may_skip_;
     std::vector<std::uint16_t> selection_;
 };
 
@@ -220,8 +237,8 @@ public:
     enum class test : std::uint8_t { negate, null, not_null, truth };
     test_expression(any_expression operand, test which, query::truth_test truth = {})
         : computed_expression({type_id::boolean, -1}), operand_(std::move(operand)), which_(which), truth_(truth) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input in = operand_->evaluate(context, rows);
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector in = operand_->evaluate(context, rows);
         for (std::size_t i = 0; i < rows.count; ++i) {
             std::size_t row = rows.row(i);
             bool null = is_null_at(in, row);
@@ -261,10 +278,14 @@ public:
     enum class form : std::uint8_t { distinct, not_distinct, nullif };
     equality_expression(any_expression left, any_expression right, kernel equal, form which, sql_type type)
         : computed_expression(type), left_(std::move(left)), right_(std::move(right)), equal_(equal), which_(which) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input inputs[2] = {left_->evaluate(context, rows), right_->evaluate(context, rows)};
-        equal_(context.call,
-               {inputs, rows.selection, rows.count, held_.values(), held_.nulls(), {type_id::boolean, -1}});
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector inputs[2] = {left_->evaluate(context, rows), right_->evaluate(context, rows)};
+        equal_(context.call, {wide_.of(inputs, rows),
+                              rows.selection,
+                              rows.count,
+                              held_.values(),
+                              held_.nulls(),
+                              {type_id::boolean, -1}});
         for (std::size_t i = 0; i < rows.count; ++i) {
             std::size_t row = rows.row(i);
             bool a = is_null_at(inputs[0], row), b = is_null_at(inputs[1], row);
@@ -279,6 +300,7 @@ private:
     any_expression left_, right_;
     kernel equal_;
     form which_;
+    wide_inputs wide_;
     column_buffer held_;
 };
 
@@ -287,20 +309,22 @@ class case_expression final : public computed_expression {
 public:
     case_expression(std::vector<any_expression> parts, sql_type type)
         : computed_expression(type), parts_(std::move(parts)) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        std::vector<std::uint16_t> open(rows.count), chosen;
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        std::vector<std::uint16_t> open(rows.count);
         for (std::size_t i = 0; i < rows.count; ++i) open[i] = static_cast<std::uint16_t>(rows.row(i));
         chunk part = rows;
         std::size_t i = 0;
         for (; i + 1 < parts_.size() && !open.empty(); i += 2) {
             part.selection = open.data();
             part.count = open.size();
-            kernel_input held = parts_[i]->evaluate(context, part);
-            chosen.clear();
-            std::size_t kept = 0;
-            for (std::uint16_t row : open) {
-                if (is_true_at(held, row)) chosen.push_back(row);
-                else open[kept++] = row;
+            std::span<std::uint16_t const> const chosen(chosen_.codes(),
+                                                        parts_[i]->select(context, part, chosen_.codes()));
+            std::size_t kept = 0, next = 0;
+            for (std::uint16_t const row : open) {
+                bool const is_chosen = next < chosen.size() && chosen[next] == row;
+                next += is_chosen;
+                open[kept] = row;
+                kept += !is_chosen;
             }
             open.resize(kept);
             copy(context, *parts_[i + 1], part, chosen);
@@ -310,21 +334,23 @@ public:
     }
 
 private:
-    void copy(dynamic_context& context, dynamic_expression& from, chunk part, std::vector<std::uint16_t> const& rows) {
+    void copy(dynamic_context& context, dynamic_expression& from, chunk part, std::span<std::uint16_t const> rows) {
         if (rows.empty()) return;
         part.selection = rows.data();
         part.count = rows.size();
-        kernel_input v = from.evaluate(context, part);
+        column_vector v = from.evaluate(context, part);
         for (std::uint16_t row : rows) put(row, cell_at(v, row));
     }
+
     std::vector<any_expression> parts_;
+    column_buffer chosen_;
 };
 
 class coalesce_expression final : public computed_expression {
 public:
     coalesce_expression(std::vector<any_expression> parts, sql_type type)
         : computed_expression(type), parts_(std::move(parts)) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         std::vector<std::uint16_t> open(rows.count);
         for (std::size_t i = 0; i < rows.count; ++i) open[i] = static_cast<std::uint16_t>(rows.row(i));
         chunk part = rows;
@@ -332,7 +358,7 @@ public:
             if (open.empty()) break;
             part.selection = open.data();
             part.count = open.size();
-            kernel_input v = expression->evaluate(context, part);
+            column_vector v = expression->evaluate(context, part);
             std::size_t kept = 0;
             for (std::uint16_t row : open) {
                 put(row, cell_at(v, row));
@@ -352,10 +378,10 @@ class extreme_expression final : public computed_expression {
 public:
     extreme_expression(std::vector<any_expression> parts, sql_type type, bool greatest)
         : computed_expression(type), parts_(std::move(parts)), greatest_(greatest) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         for (std::size_t i = 0; i < rows.count; ++i) put(rows.row(i), {});
         for (auto& expression : parts_) {
-            kernel_input v = expression->evaluate(context, rows);
+            column_vector v = expression->evaluate(context, rows);
             for (std::size_t i = 0; i < rows.count; ++i) {
                 std::size_t row = rows.row(i);
                 if (is_null_at(v, row)) continue;
@@ -386,15 +412,16 @@ public:
           equal_(equal),
           negated_(negated),
           hashed_as_(hashed_as) {}
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input inputs[2] = {operand_->evaluate(context, rows), {}};
-        if (hashed_as_) return probe(context, inputs[0], rows);
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector const operand = operand_->evaluate(context, rows);
+        if (hashed_as_) return probe(context, operand, rows);
+        kernel_input inputs[2] = {widened(operand, rows, wide_operand_), {}};
         datum *const found = out_.values(), *const equal = held_.values();
         std::uint8_t *const is_unknown = out_.nulls(), *const is_null = held_.nulls();
         detail::each_row(rows.selection, rows.count,
                          [=](std::size_t row) { found[row] = datum(), is_unknown[row] = 0; });
         for (auto& item : items_) {
-            inputs[1] = item->evaluate(context, rows);
+            inputs[1] = widened(item->evaluate(context, rows), rows, wide_item_);
             equal_(context.call, {inputs, rows.selection, rows.count, equal, is_null, type_});
             detail::each_row(rows.selection, rows.count, [=](std::size_t row) {
                 if (is_null[row] != 0) is_unknown[row] = 1;
@@ -406,7 +433,7 @@ public:
     }
 
 private:
-    kernel_input probe(dynamic_context& context, kernel_input const& in, chunk const& rows) {
+    column_vector probe(dynamic_context& context, column_vector const& in, chunk const& rows) {
         if (!set_ || made_for_ != context.shared.execution) {  // items may be parameters
             null_item_ = false;
             set_.emplace(datum_keys({*hashed_as_}));
@@ -428,7 +455,7 @@ private:
         }
         return negated(rows);
     }
-    kernel_input negated(chunk const& rows) {
+    column_vector negated(chunk const& rows) {
         if (negated_) {
             for (std::size_t i = 0; i < rows.count; ++i) {
                 std::size_t row = rows.row(i);
@@ -446,7 +473,7 @@ private:
     std::optional<group_table<datum_keys>> set_;
     std::uint64_t made_for_ = 0;
     bool null_item_ = false;
-    column_buffer held_;
+    column_buffer held_, wide_operand_, wide_item_;
 };
 
 }  // namespace phantomdb::exec

@@ -1,9 +1,11 @@
 /// @file Defines `plan_compiler`: makes operators and expressions of a run-time plan. Internal to `executable`.
 #pragma once
 
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/exec/vector/chunk_aggregates.hpp>
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/exec/vector/constant_parts.hpp>
+#include <phantomdb/exec/vector/dynamic_bounds.hpp>
 #include <phantomdb/exec/vector/dynamic_expressions.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/exec/vector/output_layout.hpp>
@@ -36,7 +38,8 @@ inline void require_compilable(bool holds, char const* what) {
 struct compiled {
     any_operator run;
     output_layout layout;
-    stored_chunks* scan = nullptr;  ///< inside `run`, if that passes on this scan's chunks: see `late_columns`
+    stored_chunks* scan = nullptr;    ///< inside `run`, if that passes on this scan's chunks: see `late_columns`
+    bool has_stored_vectors = false;  ///< That scan reads a columnar table.
 };
 
 namespace detail {
@@ -48,71 +51,6 @@ any_operator erased(node plan_node, Fields&&... fields) {
 }
 
 }  // namespace detail
-
-/// Bounds of an access path, evaluated for one row of a chunk (or for none, when they use no columns).
-struct dynamic_bounds {
-    expression_row equal;
-    any_expression lower, upper;
-    bool lower_inclusive = false, upper_inclusive = false;
-    pattern_kind pattern = pattern_kind::absent;
-    std::uint32_t null_keys = 0;
-    kernel_input lower_input{}, upper_input{};
-    /// The value of the column after `equal`, where a scan is for several (`listed_scan`).
-    std::optional<nullable_datum> one_of;
-    /// Conditions without columns. Where one does not hold nothing is read, nor are the bounds computed, which it may guard:
-    /// `$1 <> 0 and id = 100 / $1`.
-    std::vector<expression_row> guards;
-    search_request search;
-
-    void prepare(dynamic_context& context, chunk const& rows) {
-        search.context = &context.call;
-        equal.prepare(context, rows);
-        if (lower) lower_input = lower->evaluate(context, rows);
-        if (upper) upper_input = upper->evaluate(context, rows);
-    }
-    scan_bounds at(std::size_t row) {
-        scan_bounds made;
-        made.equal = equal.get(row);
-        made.search = &search;
-        if (one_of) {
-            prefix_.assign(made.equal.begin(), made.equal.end());
-            prefix_.push_back(*one_of);
-            made.equal = prefix_;
-        }
-        if (lower) made.lower = cell_at(lower_input, row);
-        if (upper) made.upper = cell_at(upper_input, row);
-        made.lower_inclusive = lower_inclusive;
-        made.upper_inclusive = upper_inclusive;
-        made.pattern = pattern;
-        made.null_keys = null_keys;
-        return made;
-    }
-    bool may_read(dynamic_context& context) {
-        chunk one;
-        one.count = 1;
-        for (expression_row& guard : guards) {
-            guard.prepare(context, one);
-            nullable_datum const held = guard.get(0)[0];
-            if (held.null || held.value.i == 0) return false;
-        }
-        return true;
-    }
-    scan_bounds evaluate(dynamic_context& context) {
-        if (!may_read(context)) {  // no key equals null
-            scan_bounds nothing;
-            prefix_.assign(1, {});
-            nothing.equal = prefix_;
-            return nothing;
-        }
-        chunk one;
-        one.count = 1;
-        prepare(context, one);
-        return at(0);
-    }
-
-private:
-    std::vector<nullable_datum> prefix_;
-};
 
 struct claimed_table;
 struct fragment_operators;
@@ -144,6 +82,7 @@ private:
     friend struct expression_builder;
 
     // expressions (plan_compiler_expressions.ipp)
+    any_expression expression_of_its_kind(node number, output_layout const& in);
     any_expression subquery(query::expression const& e, output_layout const& in);
     std::vector<any_expression> expressions(std::span<node const> numbers, output_layout const& in);
     expression_row row_of(std::span<node const> numbers, output_layout const& in);
@@ -152,6 +91,7 @@ private:
     chunk_flow::key_reader keys(std::span<node const> numbers, output_layout const& in);
     chunk_flow::order_reader order(std::span<query::sort_key const> sort_keys, output_layout const& in);
     chunk_aggregate aggregate_call(node number, output_layout const& in);
+    chunk_aggregates aggregate_calls(query::relation const& aggregation, output_layout const& in);
     /// The positions in `in` of the columns that the expressions may read.
     std::vector<std::size_t> positions_read(std::span<node const> numbers, output_layout const& in) const;
     std::size_t slot_of(node source, node column);
@@ -165,6 +105,12 @@ private:
         return plan::is_volatile(q_, number) ||
                (pacing_.has_side_effects() && plan::expression_has_side_effects(q_, number));
     }
+
+    // repeated expressions (plan_compiler_reuse.ipp)
+    struct repeated_expressions;
+    /// While `compile_roots` runs, the expressions that `roots` repeat share their results. Returns the counter that the
+    /// operator has to advance for each chunk, or null. No root may be evaluated for rows that an earlier one lacked.
+    std::shared_ptr<evaluation_round> with_sharing(std::span<node const> roots, function_ref<void()> compile_roots);
 
     // constants (plan_compiler_constants.ipp)
     enum class known : std::uint8_t { no_answer, no, yes };
@@ -283,6 +229,8 @@ private:
     surroundings above_;
     std::set<std::pair<node, node>> read_above_;  // kept where `trims_columns_`
     bool trims_columns_ = false;
+    bool expects_dictionaries_ = false;  // Columnar tables and hash joins make them.
+    repeated_expressions* repeated_ = nullptr;
     row_pacing pacing_{q_, tables_};
     transaction_source cursor_transaction_;  // null unless a cursor reads the plan
     std::set<node> shared_subqueries_;       // CTEs of `SET (a, b) = (SELECT …)` whose first column has been compiled

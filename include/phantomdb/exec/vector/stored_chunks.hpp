@@ -5,7 +5,9 @@
 #include <phantomdb/exec/flow.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/dynamic_context.hpp>
+#include <phantomdb/exec/vector/narrow/operations.hpp>
 #include <phantomdb/exec/vector/operator_observer.hpp>
+#include <phantomdb/exec/vector/simd/word_kernels.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -16,6 +18,7 @@
 namespace phantomdb::exec {
 
 struct chunk_flow;
+class column_decoder;
 
 /// Turns stored rows into chunks of the columns a statement needs.
 class stored_chunks {
@@ -40,48 +43,44 @@ public:
     template <class Sink>
     flow_signal pass(dynamic_context& context, schema::table_layout const& layout, std::span<storage::slice const> rows,
                      Sink& sink) {
-        begin(layout, rows);
-        operator_observer const* const observer = context.shared.observer;
-        if (late_readers_ == 0 || (observer != nullptr && observer->reads_rows())) decode_all(unit_);
+        vectors_ = nullptr;
+        layout_ = &layout;
+        rows_ = rows;
+        if (!columns_.empty()) survey_ = layout.rows.survey(rows.size(), [&](std::size_t r) { return rows[r].value; });
+        begin(context, nullptr, rows.size());
+        return sink(unit_);
+    }
+
+    /// Does the same for the selected rows of the decoder's current vectors.
+    template <class Sink>
+    flow_signal pass(dynamic_context& context, column_decoder& vectors, chunk const& rows, Sink& sink) {
+        vectors_ = &vectors;
+        begin(context, rows.selection, rows.count);
         return sink(unit_);
     }
 
 private:
     friend class late_columns;
 
-    void begin(schema::table_layout const& layout, std::span<storage::slice const> rows) {
-        layout_ = &layout;
-        rows_ = rows;
-        if (!columns_.empty()) survey_ = layout.rows.survey(rows.size(), [&](std::size_t r) { return rows[r].value; });
+    void begin(dynamic_context const& context, std::uint16_t const* selection, std::size_t count) {
         unit_.columns.resize(columns_.size());
-        for (std::size_t i = 0; i < columns_.size(); ++i) {
-            unit_.columns[i] = buffers_[i].view(types_[i]);
-            if (is_key(i) || !survey_.may_have_nulls(columns_[i])) unit_.columns[i].nulls = nullptr;
-            is_decoded_[i] = false;
-        }
-        unit_.selection = nullptr;
-        unit_.count = rows.size();
+        unit_.selection = selection;
+        unit_.count = count;
+        std::ranges::fill(is_decoded_, false);
+        operator_observer const* const observer = context.shared.observer;
+        if (late_readers_ == 0 || (observer != nullptr && observer->reads_rows())) decode_all(unit_);
     }
-
-    bool is_key(std::size_t position) const { return columns_[position] == layout_->rows.size(); }
 
     void decode_all(chunk const& unit) {
         for (std::size_t i = 0; i < columns_.size(); ++i) decode(unit, i);
     }
     /// A selection only shrinks on its way up, so a column that was decoded for an earlier one has all that is asked for.
     void decode(chunk const& unit, std::size_t position) {
-        if (std::exchange(is_decoded_[position], true)) return;
-        auto const each_row = [selection = unit.selection, count = unit.count](auto const& visit) {
-            detail::each_row(selection, count, visit);
-        };
-        datum* const values = buffers_[position].values();
-        storage::slice const* const rows = rows_.data();
-        if (is_key(position)) return each_row([=](std::size_t r) { values[r] = datum{rows[r].key}; });
-        std::size_t const column = columns_[position];
-        layout_->rows.decode(survey_, each_row, [rows](std::size_t r) { return rows[r].value; },
-                             {column, values, buffers_[position].nulls(),
-                              survey_.are_full ? nullable_datum{} : layout_->missing(column)});
+        if (!std::exchange(is_decoded_[position], true)) decode_column(unit, position);
     }
+    // These two are defined in exec/vector/scan/stored_chunks.ipp. They set the vector in `unit_`.
+    void decode_column(chunk const& unit, std::size_t position);
+    bool decode_narrow(chunk const& unit, std::size_t position);
 
     std::vector<std::size_t> columns_;
     std::vector<sql_type> types_;
@@ -89,6 +88,7 @@ private:
     int late_readers_ = 0;
 
     // Of the chunk in flight.
+    column_decoder* vectors_ = nullptr;  // It is null for stored rows.
     schema::table_layout const* layout_ = nullptr;
     std::span<storage::slice const> rows_;
     codec::row_survey survey_;
@@ -119,6 +119,13 @@ public:
         std::ranges::fill(scan_->is_decoded_, false);
         scan_->decode_all(unit);
     }
+
+    /// Returns whether the chunk comes from the vectors of a columnar table. `restrict` requires that.
+    bool has_stored_vectors() const { return scan_ != nullptr && scan_->vectors_ != nullptr; }
+    /// See `column_decoder` for these two.
+    bool restrict(std::size_t position, vector_operation comparison, column_vector const& constant,
+                  simd::row_mask& mask) const;
+    bool excludes(std::size_t position, word_range range) const;
 
 private:
     stored_chunks* scan_ = nullptr;

@@ -81,7 +81,7 @@ public:
     scalar_subquery(any_operator plan, outer_bindings bindings, bool independent, sql_type type)
         : subquery_expression(std::move(plan), std::move(bindings), independent, type) {}
 
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         if (independent_) {
             if (rows.count != 0 && !remembered(context)) {
                 kept_.reset();
@@ -127,7 +127,7 @@ public:
         : subquery_expression(std::move(plan), std::move(bindings), independent, {type_id::boolean, -1}),
           negated_(negated) {}
 
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
         for (std::size_t i = 0; i < rows.count; ++i) {
             std::size_t row = rows.row(i);
             if (!remembered(context)) {
@@ -161,8 +161,8 @@ public:
           element_(element),
           hashed_(hashed && independent) {}
 
-    kernel_input evaluate(dynamic_context& context, chunk const& rows) override {
-        kernel_input in = operand_->evaluate(context, rows);
+    column_vector evaluate(dynamic_context& context, chunk const& rows) override {
+        column_vector in = operand_->evaluate(context, rows);
         if (lifetime_.expired()) {
             auto fresh = std::make_shared<result>(element_, context.spill());
             lifetime_ = context.shared.subquery_results.emplace_back(fresh);
@@ -209,7 +209,7 @@ private:
         if (result_->set->contains({&cell, 1})) return datum{std::int64_t{1}};
         return null_element_ ? nullable_datum{} : nullable_datum{datum{std::int64_t{0}}};
     }
-    nullable_datum judge(dynamic_context& context, kernel_input const& in, std::size_t row) {
+    nullable_datum judge(dynamic_context& context, column_vector const& in, std::size_t row) {
         nullable_datum left = cell_at(in, row);
         bool unknown = false;
         long_loop pace;

@@ -10,6 +10,7 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/storage/spill/record_sorter.hpp>
@@ -36,6 +37,7 @@ inline void erase_unfinished(exec::sql_transaction transaction, std::vector<sche
         schema::object_id const chunks = index | codec::chunk_object_bit;
         transaction.erase_span(storage::object_prefix(chunks), storage::object_end(chunks));
         transaction.erase(codec::engine_record_key(index));
+        if (transaction.latest(codec::shape_record_key(index))) transaction.erase(codec::shape_record_key(index));
         if (transaction.latest(cluster::place_key(index))) transaction.erase(cluster::place_key(index));
         transaction.erase(record);
     }
@@ -68,6 +70,8 @@ public:
             part_->put(cluster::place_key(object), *root);
         if (method != schema::engine::btree)
             part_->put(codec::engine_record_key(object), codec::engine_record_value(method));
+        if (auto const shape = session.transaction()->latest(codec::shape_record_key(object)))
+            part_->put(codec::shape_record_key(object), *shape);
     }
 
     void add(schema::table_layout const& layout, std::size_t index, std::string_view row_key,

@@ -49,21 +49,24 @@ bool row_forwarder::take(exec::chunk const& unit) {
     block_.columns.resize(width);
     block_.nulls.resize(width);
     for (std::size_t c = 0; c < width; ++c) {
-        exec::kernel_input const& in = unit.columns[c];
-        if (!unit.selection && in.stride == 1) {
+        exec::column_vector const& in = unit.columns[c];
+        if (!unit.selection && in.stride == 1 && in.form == exec::vector_form::wide) {
             block_.columns[c] = in.values;
             block_.nulls[c] = in.nulls ? in.nulls : no_nulls;
             continue;
         }
         if (values_.size() < width) values_.resize(width), nulls_.resize(width);
         if (values_[c].size() < unit.count) values_[c].resize(unit.count), nulls_[c].resize(unit.count);
-        for (std::size_t i = 0; i < unit.count; ++i) {
-            std::size_t row = in.stride ? unit.row(i) : 0;
-            values_[c][i] = in.values[row];
-            nulls_[c][i] = in.nulls ? in.nulls[row] : 0;
+        datum* const values = values_[c].data();
+        if (in.is_narrow() && in.scale < 0) {
+            for (std::size_t i = 0; i < unit.count; ++i) values[i] = in.words[unit.row(i)];
+        } else {
+            for (std::size_t i = 0; i < unit.count; ++i) values[i] = exec::value_at(in, unit.row(i));
         }
+        for (std::size_t i = 0; in.nulls != nullptr && i < unit.count; ++i)
+            nulls_[c][i] = exec::is_null_at(in, unit.row(i)) ? 1 : 0;
         block_.columns[c] = values_[c].data();
-        block_.nulls[c] = nulls_[c].data();
+        block_.nulls[c] = in.nulls != nullptr ? nulls_[c].data() : no_nulls;
     }
     return sink_.rows(block_);
 }

@@ -45,7 +45,7 @@ struct row_rules {
             guards.require(context, phase, *layout.table, {values.data(), nulls.data()});
         }
         for (std::size_t i = 0; i < checks.size(); ++i) {
-            kernel_input held = checks[i]->evaluate(context, one);
+            column_vector held = checks[i]->evaluate(context, one);
             if (is_null_at(held, row) || value_at(held, row).i != 0) continue;
             copy_row(one, row, values, nulls);
             if (layout.table->is_partitioned())

@@ -16,11 +16,7 @@ struct single_rows {
         return child.run(context, [&](chunk& unit) {
             for (std::size_t i = 0; i < unit.count; ++i) {
                 one.columns = unit.columns;
-                for (kernel_input& column : one.columns) {
-                    if (column.stride == 0) continue;
-                    column.values += unit.row(i);
-                    if (column.nulls != nullptr) column.nulls += unit.row(i);
-                }
+                for (column_vector& column : one.columns) column = from_row(column, unit.row(i));
                 one.selection = nullptr;
                 one.count = 1;
                 if (sink(one) == flow_signal::stop) return flow_signal::stop;

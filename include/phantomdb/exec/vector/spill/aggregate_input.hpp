@@ -14,8 +14,9 @@ public:
     aggregate_input(aggregate_kernel const& functions, std::vector<sql_type> const& argument_types, bool is_distinct,
                     chunk_flow::order_reader* order, storage::spill_account* account);
 
-    /// `work` has the arguments of `rows`. They reach the states now or in `finish`.
-    void add(dynamic_context& context, chunk const& rows, aggregate_rows const& work);
+    /// `work` names the states, which the arguments reach now or in `finish`.
+    void add(dynamic_context& context, chunk const& rows, std::span<column_vector const> arguments,
+             aggregate_rows const& work);
     void finish(dynamic_context& context, std::byte* states, std::size_t stride);
 
 private:
@@ -30,6 +31,7 @@ private:
     std::optional<set_filter> seen_;
     storage::record_sorter sorted_;
     chunk rows_;
+    wide_inputs wide_arguments_;
     std::vector<datum> group_cells_, key_cells_;
     std::vector<std::uint32_t> groups_;
     arena key_memory_;

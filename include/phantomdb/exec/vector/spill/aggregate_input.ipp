@@ -26,11 +26,12 @@ aggregate_input::aggregate_input(aggregate_kernel const& functions, std::vector<
     if (is_distinct) seen_.emplace(layout_, account);
 }
 
-void aggregate_input::add(dynamic_context& context, chunk const& rows, aggregate_rows const& work) {
+void aggregate_input::add(dynamic_context& context, chunk const& rows, std::span<column_vector const> arguments,
+                          aggregate_rows const& work) {
     group_cells_.resize(std::max(group_cells_.size(), rows.row(rows.count - 1) + 1));
     for (std::size_t i = 0; work.groups != nullptr && i < rows.count; ++i)
         group_cells_[rows.row(i)] = datum{std::int64_t{work.groups[rows.row(i)]}};
-    rows_.columns.assign(work.inputs.begin(), work.inputs.end());
+    rows_.columns.assign(arguments.begin(), arguments.end());
     rows_.columns.push_back({group_cells_.data(), nullptr, 1, {type_id::int8}});
     rows_.selection = rows.selection;
     rows_.count = rows.count;
@@ -66,8 +67,8 @@ void aggregate_input::apply(dynamic_context& context, chunk const& rows, std::by
     groups_.resize(std::max(groups_.size(), rows.row(rows.count - 1) + 1));
     chunk_flow::for_each(
         rows, [&](chunk_row const& row) { groups_[row.number] = static_cast<std::uint32_t>(row.at(width_).value.i); });
-    functions_.add(context.call,
-                   {std::span(rows.columns).first(width_), rows.selection, rows.count, states, stride, groups_.data()});
+    functions_.add(context.call, {wide_arguments_.of(std::span(rows.columns).first(width_), rows), rows.selection,
+                                  rows.count, states, stride, groups_.data()});
 }
 
 void aggregate_input::finish(dynamic_context& context, std::byte* states, std::size_t stride) {

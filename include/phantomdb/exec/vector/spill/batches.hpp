@@ -3,6 +3,7 @@
 #pragma once
 
 #include <phantomdb/exec/vector/chunk_aggregates.hpp>
+#include <phantomdb/exec/vector/narrow/group_lookup.hpp>
 #include <phantomdb/exec/vector/spill/deferred_rows.hpp>
 
 namespace phantomdb::exec {
@@ -48,7 +49,8 @@ public:
         chunk_aggregates aggregates;
         keyed_layout input;
         std::vector<sql_type> types;
-        bool may_spill;  ///< Deferring rows would reorder the side effects of the arguments.
+        bool may_spill;             ///< Deferring rows would reorder the side effects of the arguments.
+        bool is_clustered = false;  ///< Equal keys are neighbors, and a batch has the groups of at most two chunks.
     };
 
     grouped_batch(recipe& shared, dynamic_context const& context, std::int64_t);
@@ -65,6 +67,7 @@ private:
     storage::memory_grant grant_;
     std::optional<chunk_aggregates::states> states_;
     group_table<datum_keys> groups_;
+    group_lookup lookup_;
     std::unique_ptr<deferred_rows> deferred_;
 };
 

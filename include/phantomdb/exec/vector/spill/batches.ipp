@@ -25,15 +25,23 @@ void grouped_batch::add(dynamic_context& context, chunk const& unit) {
     chunk_flow::key_reader& keys = recipe_.keys;
     chunk_aggregates::states& states = *states_;
     if (keys.size() == 0) return states.add_all(context, unit);
-    keys.prepare(context, unit);
-    keys.prefetch(groups_, unit);
-    if (deferred_ != nullptr || !grant_.covers(peak_bytes(groups_) + states.peak_bytes()))
+    std::span<column_vector const> const values = keys.evaluate(context, unit);
+    auto const has_room = [&] {
+        std::size_t const needed = peak_bytes(groups_) + states.peak_bytes();
+        if (grant_.covers(needed + lookup_.bytes())) return true;
+        lookup_.give_up_array();
+        return grant_.covers(needed);
+    };
+    if (recipe_.is_clustered) {
+        group_lookup::assign_clustered(values, unit, groups_.policy(), states.group_numbers());
+    } else if (deferred_ == nullptr && has_room()) {
+        lookup_.assign(values, unit, groups_, states.group_numbers());
+    } else {
+        keys.hash(unit);
+        keys.prefetch(groups_, unit);
         return add_or_defer(context, keys.keyed(unit));
-    chunk_flow::for_each(unit, [&](chunk_row const& row) {
-        auto const [group, is_new] = groups_.insert(keys.get(context, row));
-        if (is_new) states.grow(groups_.size());
-        states.assign(row, group);
-    });
+    }
+    states.grow(groups_.policy().kept().size());
     states.add(context, unit);
 }
 
@@ -67,6 +75,7 @@ bool grouped_batch::finish(dynamic_context& context, chunk_output& output) {
 void grouped_batch::clear() {
     states_.emplace(recipe_.aggregates);
     groups_ = recipe_.keys.make_table();
+    lookup_ = group_lookup();
     grant_.release();
 }
 

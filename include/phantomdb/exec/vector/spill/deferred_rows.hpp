@@ -23,7 +23,7 @@ struct keyed_layout {
 /// Rows with their computed keys. It borrows everything.
 struct keyed_chunk {
     chunk const& rows;
-    std::span<kernel_input const> keys;
+    std::span<column_vector const> keys;
     std::span<std::uint64_t const> hashes;  ///< It is indexed by row, and empty if there are no keys.
 
     hashed_key key(std::size_t row) const { return {keys, row, hashes.empty() ? 0 : hashes[row]}; }

@@ -39,7 +39,7 @@ void deferred_rows::replay(dynamic_context& context, function_ref<void(dynamic_c
     dynamic_context inner = context.with_memory(scratch);
     std::vector<std::uint64_t> hashes;
     auto sink = [&](chunk& rows) {
-        auto const keys = std::span<kernel_input const>(rows.columns)
+        auto const keys = std::span<column_vector const>(rows.columns)
                               .subspan(input_.keys_lead ? 0 : input_.columns.size(), input_.keys.size());
         hash_keys(keys, input_.keys, rows, hashes);
         take(inner, {rows, keys, hashes});

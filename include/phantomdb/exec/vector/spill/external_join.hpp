@@ -8,7 +8,7 @@
 #pragma once
 
 #include <phantomdb/exec/row_chains.hpp>
-#include <phantomdb/exec/vector/probe_keys.hpp>
+#include <phantomdb/exec/vector/join/probe_keys.hpp>
 #include <phantomdb/exec/vector/spill/deferred_rows.hpp>
 
 namespace phantomdb::exec {
@@ -16,7 +16,7 @@ namespace phantomdb::exec {
 /// Lives for one run of a join, and costs little until it becomes active.
 class external_join {
 public:
-    /// The `Overflow` of `hash_join` and `loop_join`.
+    /// A part of `chunk_hash_join`, and the `Overflow` of `loop_join`.
     struct recipe {
         static constexpr overflow_kind kind = overflow_kind::takes_over;
 
@@ -35,9 +35,17 @@ public:
     ~external_join();
 
     bool is_active() const { return sides_ != nullptr; }
-    /// Returns false if the join has memory for more right rows. Otherwise it takes `input`, and empties the join's tables.
-    bool takes(keyed_chunk const& input, chunk_flow::row_store& rows, group_table<datum_keys>* groups,
-               row_chains* chains);
+    /// Returns whether the join may keep `bytes` of right rows in memory.
+    bool has_room(std::size_t bytes) { return grant_.covers(bytes); }
+    /// Otherwise the join calls `activate`, moves its rows here by `add_right`, and calls `release_memory`.
+    void activate(std::size_t bytes);
+    void release_memory(std::size_t bytes);
+    /// `positions` says where the right columns are in the chunk. Without any, they are its first ones.
+    void add_right(keyed_chunk const& input, std::span<std::size_t const> positions);
+
+    /// Does all of that for a join without keys. Returns false if the join has memory for more right rows.
+    bool takes(chunk const& input, chunk_flow::row_store& rows);
+
     flow_signal finish(dynamic_context& context, any_operator& left, probe_keys* keys, join_recipe& pairing,
                        chunk_sink sink);
 

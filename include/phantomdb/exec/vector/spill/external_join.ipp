@@ -20,29 +20,20 @@ public:
           filter_(shape.right.keys.empty() ? 0 : std::bit_floor(filter_bytes / 8)),
           cells_(shape.right.columns.size()) {}
 
-    void take_over(tuple_store const& rows, group_table<datum_keys> const* groups, row_chains* chains) {
+    void take_over(tuple_store const& rows) {
         right_rows_ = rows.size();
-        std::vector<nullable_datum> key(shape_.right.keys.size());
         for (std::size_t number = 0; number < rows.size(); ++number) {
             auto const cell_of = [&](std::size_t i) { return rows.at(number, i); };
             if (shape_.keeps_right) in_order_.push_cells(cell_of);
-            if (groups == nullptr) store(number, 0, key, cell_of);
-        }
-        if (groups == nullptr) return;
-        chains->settle();
-        for (std::uint32_t group = 0; group < groups->size(); ++group) {
-            for (std::size_t i = 0; i < key.size(); ++i) key[i] = groups->policy().kept().at(group, i);
-            std::uint64_t const hash = groups->policy().hash(key);
-            for (std::uint32_t number = chains->first(group); number != row_chains::end; number = chains->next(number))
-                store(number, hash, key, [&](std::size_t i) { return rows.at(number, i); });
+            store(number, 0, hashed_key{}, cell_of);
         }
     }
 
-    void add_right(keyed_chunk const& input) {
+    void add_right(keyed_chunk const& input, std::span<std::size_t const> positions) {
         if (shape_.keeps_right && right_rows_ + input.rows.count >= UINT32_MAX)
             raise(errc::program_limit_exceeded, "the inner side of an outer join has more than 4294967294 rows");
         chunk_flow::for_each(input.rows, [&](chunk_row const& row) {
-            auto const cell_of = [&](std::size_t i) { return row.at(shape_.right_positions[i]); };
+            auto const cell_of = [&](std::size_t i) { return row.at(positions.empty() ? i : positions[i]); };
             if (shape_.keeps_right) in_order_.push_cells(cell_of);
             std::size_t const number = shape_.keeps_right ? right_rows_++ : 0;
             if (hashed_key const key = input.key(row.number); !chunk_flow::key_reader::is_null(key))
@@ -57,15 +48,13 @@ public:
         if (!has_next_ && may_drop) return flow_signal::more;
         std::vector<sql_type> const& types = pairs.passes_left_units() ? shape_.left.columns : pairing.columns;
         deferred_rows deferred(shape_.left, types, account_);
-        datum const nothing;
-        std::uint8_t const is_null = 1;
-        chunk needed{std::vector<kernel_input>(shape_.left.columns.size(), {&nothing, &is_null, 0})};
+        chunk needed{std::vector<column_vector>(shape_.left.columns.size(), null_vector({}))};
         left.run(context, [&](chunk& unit) {
             keys.prepare_filtered(context, unit, [&](std::uint64_t hash) {
                 return !may_drop || (~filter_word(hash) & filter_bits(hash)) == 0;
             });
             for (std::size_t const column : pairing.left_columns) needed.columns[column] = unit.columns[column];
-            keyed_chunk const input = keys.keyed(pairs.passes_left_units() ? unit : needed);
+            keyed_chunk const input = keys.reader.keyed(pairs.passes_left_units() ? unit : needed);
             for (std::size_t i = 0; i < unit.count; ++i) deferred.defer(input, unit.row(i));
             return flow_signal::more;
         });
@@ -197,23 +186,29 @@ external_join::external_join(recipe const& shape, storage::spill_account* accoun
 
 external_join::~external_join() = default;
 
-bool external_join::takes(keyed_chunk const& input, chunk_flow::row_store& rows, group_table<datum_keys>* groups,
-                          row_chains* chains) {
+void external_join::activate(std::size_t bytes) {
+    sides_ = std::make_unique<spilled_sides>(shape_, account_, bytes / 8);
+}
+
+void external_join::release_memory(std::size_t bytes) {
+    grant_.release();
+    grant_.covers(bytes / 8);  // This is for the Bloom filter.
+}
+
+void external_join::add_right(keyed_chunk const& input, std::span<std::size_t const> positions) {
+    sides_->add_right(input, positions);
+}
+
+bool external_join::takes(chunk const& input, chunk_flow::row_store& rows) {
     if (sides_ == nullptr) {
-        std::size_t const bytes =
-            rows.tuples().bytes() + (groups != nullptr ? peak_bytes(*groups) + 16 * rows.size() : 2048);
-        if (grant_.covers(bytes)) return false;
-        sides_ = std::make_unique<spilled_sides>(shape_, account_, bytes / 8);
-        sides_->take_over(rows.tuples(), groups, chains);
+        std::size_t const bytes = rows.tuples().bytes() + 2048;
+        if (has_room(bytes)) return false;
+        activate(bytes);
+        sides_->take_over(rows.tuples());
         rows.clear();
-        if (groups != nullptr) {
-            *groups = group_table<datum_keys>();
-            *chains = row_chains();
-        }
-        grant_.release();
-        grant_.covers(bytes / 8);
+        release_memory(bytes);
     }
-    sides_->add_right(input);
+    add_right({input, {}, {}}, shape_.right_positions);
     return true;
 }
 

@@ -82,7 +82,7 @@ private:
     void add(chunk const& unit, row_encoder& encoder) {
         plan_.partition.prepare(context_, unit);
         for (chunk_flow::order_reader* const reader : key_readers_) reader->prepare(context_, unit);
-        std::vector<kernel_input> inputs(key_readers_.size());
+        std::vector<column_vector> inputs(key_readers_.size());
         std::vector<datum const*> filter_of(types_.size());  // An argument exists only for rows that pass its FILTER.
         for (call_state& state : calls_) {
             chunk passing = unit;
@@ -95,7 +95,7 @@ private:
             if (passing.count != 0) state.call.arguments.prepare(context_, passing);
             for (std::size_t i = 0; i < state.call.arguments.size(); ++i) {
                 if (state.call.filtered) filter_of[inputs.size()] = state.passes.data();
-                inputs.push_back(passing.count != 0 ? state.call.arguments.inputs()[i] : kernel_input());
+                inputs.push_back(passing.count != 0 ? state.call.arguments.inputs()[i] : column_vector());
             }
         }
         inputs.insert(inputs.end(), unit.columns.begin(), unit.columns.end());
