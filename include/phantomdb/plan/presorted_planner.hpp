@@ -5,6 +5,8 @@
 ///    and asks an index for their order.
 /// 3. Sorts and aggregates above that index get the presorted keys as `left_keys`, and return rows whenever these change.
 /// 4. The plan that returns the wanted rows sooner stays.
+///
+/// Without a LIMIT, an aggregate is presorted only if it has many groups, and its scan has their order anyway.
 #pragma once
 
 #include <phantomdb/plan/cost_planner.hpp>
@@ -23,6 +25,19 @@ private:
 
     static constexpr double noticeable_ns = 20'000;
     static constexpr std::size_t max_keys = 8;
+
+    /// Such an aggregate keeps its estimated cost, so this choice changes no other part of the plan.
+    node add(plan_node p) override {
+        constexpr double many_groups = 20'000;
+        node const added = cost_planner::add(p);
+        if (p.kind != operator_kind::aggregate || p.left_keys.count != 0 || rows_of(added) < many_groups) return added;
+        array_view<node> const keys = q.list(rel(p.relation).expressions);
+        plan_node const& scan = at(at(p.left).kind == operator_kind::filter ? at(p.left).left : p.left);
+        if (keys.size() == 1 && scan.kind == operator_kind::table_scan &&
+            !tables[rel(scan.relation).table].is_partitioned && comes_ordered(p.left, {query::sort_key{keys[0]}}))
+            out.nodes[added].left_keys = out.add_list(growing_array<node>(keys));
+        return added;
+    }
 
     node plan_limited(node input) override {
         node const usual = plan_relation(input, {});
