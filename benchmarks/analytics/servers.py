@@ -18,6 +18,7 @@ from . import Missing
 from .report import say
 
 PHANTOMD, POSTGRES = "phantomd", "PostgreSQL"
+COLUMNAR = "columnar"  # a second phantomd, whose tables are columnar
 POSTGRES_LOCALE = ["-E", "UTF8", "--locale=C"]
 POSTGRES_SETTINGS = ["max_parallel_workers_per_gather=0", "work_mem=1GB", "jit=off", "random_page_cost=1.1", "autovacuum=off"]
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping
 import psycopg
 
 from .report import say
-from .servers import PHANTOMD, Rows
+from .servers import COLUMNAR, PHANTOMD, Rows
 
 ROUND_S = 0.05  # the processor clock of another process is too coarse for one short statement
 
@@ -73,14 +73,15 @@ def conclude(name: str, timings: Timings, is_ordered: bool = True) -> None:
     """Marks phantomd's timing as faulty if another system gave other rows, and shows the times as progress."""
     answers = {system: one.rows if is_ordered else sorted(one.rows) for system, one in timings.items() if one.rows is not None}
     for system, rows in answers.items():
-        if PHANTOMD in answers and not is_same(answers[PHANTOMD], rows):
-            timings[PHANTOMD].fault = f"not {system}'s rows"
+        for ours in {PHANTOMD, COLUMNAR} & answers.keys():
+            if system not in (PHANTOMD, COLUMNAR) and not is_same(answers[ours], rows):
+                timings[ours].fault = f"not {system}'s rows"
     say(f"{name}, ms: " + "; ".join(f"{system} {timing}" for system, timing in timings.items()))
 
 
-def ratio(lines: list[Timings], peer: str) -> str:
-    """The geometric mean of phantomd's times over those of `peer`; a bound if one side met the timeout."""
-    pairs = [(line[PHANTOMD], line[peer]) for line in lines]
+def ratio(lines: list[Timings], peer: str, subject: str = PHANTOMD) -> str:
+    """The geometric mean of the subject's times over those of `peer`; a bound if one side met the timeout."""
+    pairs = [(line[subject], line[peer]) for line in lines]
     is_more, is_less = any(ours.is_cut_off for ours, _ in pairs), any(theirs.is_cut_off for _, theirs in pairs)
     if (is_more and is_less) or any(ours.fault or theirs.fault for ours, theirs in pairs):
         return "unknown"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import functools
 import importlib
 import json
@@ -14,7 +15,7 @@ from collections.abc import Callable, Iterator
 from . import packages, servers
 from .options import Options
 from .report import say
-from .servers import POSTGRES, Rows, Server
+from .servers import COLUMNAR, POSTGRES, Rows, Server
 from .timing import Timing, Timings, conclude
 
 DUCKDB = "DuckDB"
@@ -83,28 +84,54 @@ def duckdb(options: Options, parent: pathlib.Path) -> Iterator[Callable[[str], R
         yield lambda text: connection.execute(text).fetchall()
 
 
+@contextlib.contextmanager
+def columnar(options: Options, parent: pathlib.Path) -> Iterator[Server]:
+    def load_columns(server: Server) -> None:
+        server.ask("set default_table_access_method = columnar")
+        load(options.build, parent, options.scale, server)
+
+    with servers.phantomd(options.phantomd, parent / COLUMNAR, load_columns, buffers_mb(options.scale)) as server:
+        yield dataclasses.replace(server, name=COLUMNAR)
+
+
+def folder_of(options: Options) -> pathlib.Path:
+    return options.folder / f"tpch-{options.scale:g}"
+
+
+def stored_mb(options: Options) -> dict[str, float]:
+    """Returns the size of each system's data files after `measure`, without the WAL."""
+    folders = {servers.PHANTOMD: "phantomd/data", COLUMNAR: f"{COLUMNAR}/phantomd/data", DUCKDB: "duckdb"}
+    files = {system: (folder_of(options) / name).rglob("*") for system, name in folders.items()}
+    return {system: sum(file.stat().st_size for file in found if file.parent.name != "log") / 2**20 for system, found in files.items()}
+
+
 def buffers_mb(scale: float) -> int:
     return max(128, round(3072 * scale))
 
 
 def measure(options: Options, names: list[str]) -> dict[str, Timings]:
-    texts, folder = queries(options.build), options.folder / f"tpch-{options.scale:g}"
+    texts, folder = queries(options.build), folder_of(options)
     loader = functools.partial(load, options.build, folder, options.scale)
     lines: dict[str, Timings] = {}
-    with servers.both(options.phantomd, folder, loader, buffers_mb(options.scale)) as pair, duckdb(options, folder) as ask_duckdb:
+    with (
+        servers.both(options.phantomd, folder, loader, buffers_mb(options.scale)) as (by_row, postgres),
+        columnar(options, folder) as by_column,
+        duckdb(options, folder) as ask_duckdb,
+    ):
         say("filling the caches")
         for table, columns in TABLES.items():
-            pair[0].ask(f"select max({columns.partition('_')[0]}_comment) from {table}")
-        for server in pair:
+            by_row.ask(f"select max({columns.partition('_')[0]}_comment) from {table}")
+        for server in (by_row, by_column, postgres):
             server.set_timeout(options.timeout_s)
         for name in names:
-            timings = lines[name] = {system: Timing() for system in (servers.PHANTOMD, POSTGRES, DUCKDB)}
+            timings = lines[name] = {system: Timing() for system in (servers.PHANTOMD, COLUMNAR, POSTGRES, DUCKDB)}
             cutoff = folder / "postgres" / f"{name}-timeout-{options.timeout_s:g}"
             if cutoff.exists():
                 timings[POSTGRES] = Timing([float(cutoff.read_text())], is_cut_off=True)
-            ask_duckdb(texts[name])  # reads the query's columns into its cache
+            for ask in (ask_duckdb, by_column.ask):
+                ask(texts[name])  # reads the query's columns into the cache
             for _ in range(options.rounds):
-                for server in pair:
+                for server in (by_row, by_column, postgres):
                     timings[server.name].add_round(functools.partial(server.ask, texts[name]), server.processor_s)
                 timings[DUCKDB].add_round(functools.partial(ask_duckdb, texts[name]), time.process_time)
             # On a busy machine a timeout says little about the query, and is not kept.
