@@ -140,6 +140,10 @@ std::size_t check_scan(Snapshot const& snapshot, laws::reference const& expected
     row_list seen, wanted;
     std::size_t plain_rows = 0;
     std::unique_ptr<column_cursor> const cursor = snapshot.columns(request);
+    if (cursor == nullptr) {  // The store has no groups.
+        laws::check_equal(snapshot, expected);
+        return 0;
+    }
     for (column_batch batch; cursor->next(batch);) {
         for (slice const& row : batch.rows) seen.emplace_back(row.key, row.value);
         plain_rows += batch.rows.size();

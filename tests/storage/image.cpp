@@ -124,9 +124,10 @@ TEST_CASE("an image that is cut, or goes on, is noticed") {
     replace(environment, "d/image", whole + '\0');
     CHECK(read_code(environment, "d/image") == errc::data_corrupted);
     // Blocks that are sound each, but not in this order: the first one is there twice.
-    std::size_t const first = 8 + codec::load_fixed<std::uint32_t>(whole.data() + detail::image_header_bytes);
+    std::size_t const first = 8 + codec::load_fixed<std::uint32_t>(whole.data() + storage::detail::image_header_bytes);
     replace(environment, "d/image",
-            whole.substr(0, detail::image_header_bytes + first) + whole.substr(detail::image_header_bytes));
+            whole.substr(0, storage::detail::image_header_bytes + first) +
+                whole.substr(storage::detail::image_header_bytes));
     CHECK(read_code(environment, "d/image") == errc::data_corrupted);
 }
 

@@ -622,7 +622,7 @@ TEST_CASE("copies of logs inside payloads are never taken for records") {
             codec::store_fixed(header + 8, std::uint64_t{100'000});
             codec::store_fixed(header + 16, std::uint64_t{99'999});
             codec::store_fixed(header + 24, number);
-            codec::store_fixed(header + 4, detail::record_checksum(header, codec::crc32c({})));
+            codec::store_fixed(header + 4, storage::detail::record_checksum(header, codec::crc32c({})));
             hostile.append(header, sizeof header);
         }
         for (int i = 0; i < 8; ++i) {
