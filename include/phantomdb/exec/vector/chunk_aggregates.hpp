@@ -32,7 +32,7 @@ struct chunk_aggregate {
     std::optional<chunk_flow::order_reader> order;  ///< ORDER BY inside the call
     sql_type result{};
     bool collects = false;  ///< Its state grows with each row.
-    total_kind total = total_kind::none;
+    total_kind total = total_kind::other;
     wide_inputs wide_arguments;
 };
 
@@ -150,7 +150,7 @@ struct chunk_aggregates {
             call.arguments.prepare(context, rows);
             std::span<column_vector const> const arguments = call.arguments.inputs();
             aggregate_rows work{{}, rows.selection, rows.count, c.bytes.get(), c.stride, groups};
-            if (call.total != total_kind::none && rows.count >= least_vector_rows &&
+            if (call.total != total_kind::other && rows.count >= least_vector_rows &&
                 totals_.add(call.total, arguments, work, groups != nullptr ? size_ : 1))
                 return;
             if (c.kernel->destroy != nullptr && groups != nullptr) count_retained(call, rows, c.text);

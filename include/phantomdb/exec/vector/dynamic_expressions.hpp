@@ -105,7 +105,7 @@ public:
     }
     std::size_t select(dynamic_context& context, chunk const& rows, std::uint16_t* out) override {
         if (!prepare(context, rows)) return 0;
-        if (operation_ != vector_operation::none && rows.count > 1) {
+        if (operation_ != vector_operation::other && rows.count > 1) {
             if (auto const kept = select_by(operation_, inputs_[0], inputs_[1], rows, out, out_)) return *kept;
         }
         return select_true(compute(context, rows), rows, out);

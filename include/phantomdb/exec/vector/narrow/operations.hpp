@@ -14,7 +14,7 @@ namespace phantomdb::exec {
 
 /// The comparisons and the arithmetic are those of integers, dates and their kin, and of numerics.
 enum class vector_operation : std::uint8_t {
-    none,
+    other,
     equal,
     not_equal,
     less,

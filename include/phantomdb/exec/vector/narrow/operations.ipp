@@ -237,7 +237,7 @@ vector_operation vector_operation_of(function_id function) {
         kernel_of(numeric_lt), kernel_of(numeric_le), kernel_of(numeric_gt), kernel_of(numeric_ge)};
     auto const place =
         static_cast<std::size_t>(std::ranges::find(comparisons, kernel_of(function)) - comparisons.begin());
-    return place == comparisons.size() ? vector_operation::none : static_cast<vector_operation>(place % 6 + 1);
+    return place == comparisons.size() ? vector_operation::other : static_cast<vector_operation>(place % 6 + 1);
 }
 
 vector_operation commuted(vector_operation comparison) {

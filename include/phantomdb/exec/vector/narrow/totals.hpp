@@ -11,7 +11,7 @@
 namespace phantomdb::exec {
 
 /// Says which state an aggregate has (functions/numeric_aggregates.hpp).
-enum class total_kind : std::uint8_t { none, count, small_integer, integer, numeric };
+enum class total_kind : std::uint8_t { other, count, small_integer, integer, numeric };
 
 total_kind total_kind_of(aggregate_id function);
 

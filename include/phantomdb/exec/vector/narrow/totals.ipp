@@ -69,7 +69,7 @@ total_kind total_kind_of(aggregate_id function) {
         case avg_int8: return total_kind::integer;
         case sum_numeric:
         case avg_numeric: return total_kind::numeric;
-        default: return total_kind::none;
+        default: return total_kind::other;
     }
 }
 

@@ -16,7 +16,7 @@ struct scan_filter {
     struct condition {
         std::vector<std::size_t> positions;  ///< It reads these columns.
         /// If it compares its one column with a constant, a columnar table can test it on the stored codes.
-        vector_operation comparison = vector_operation::none;
+        vector_operation comparison = vector_operation::other;
         any_expression constant{};
     };
 
