@@ -12,7 +12,7 @@
 
 namespace phantomdb::exec {
 
-/// The comparisons and the arithmetic are those of integers, dates and their kin, and of numerics.
+/// The comparisons and the arithmetic are those of integers, date and time types, and numerics.
 enum class vector_operation : std::uint8_t {
     other,
     equal,
