@@ -35,8 +35,9 @@ def parse(words: list[str]) -> argparse.Namespace:
         command.add_argument("--timeout", type=float, metavar="SECONDS", default=15, help="for one statement (%(default)s)")
         return command
 
-    analytics = add("analytics", "TPC-H and everyday statements beside PostgreSQL and DuckDB.", 3, "tpch, speed or 'q05,q1*,cursor'")
-    analytics.add_argument("--output", type=absolute, metavar="FILE", help="a whole run at scale 1 writes docs/benchmarks/analytics.md")
+    parts = "tpch, parallel, tpcds, speed or 'q05,ds1*,cursor'"
+    analytics = add("analytics", "TPC-H, TPC-DS and everyday statements beside PostgreSQL and DuckDB.", 3, parts)
+    analytics.add_argument("--output", type=absolute, metavar="FILE", help="whole parts at scale 1 update docs/benchmarks/analytics.md")
     joins = add("joins", "Join orders against the best one. Each round runs ANALYZE anew.", 1, "job, complex or '29*,c05'")
     joins.add_argument("--job", type=absolute, metavar="FOLDER", help="a copy of github.com/gregrahn/join-order-benchmark")
     joins.add_argument("--complex", type=absolute, metavar="FOLDER", help="a copy of github.com/DataManagementLab/JOB-Complex")
@@ -82,8 +83,7 @@ def measure(arguments: argparse.Namespace, options: Options) -> bool:
         return orders.run(options, queries.read(arguments.job, arguments.complex), arguments.trees, arguments.run)
     from . import page
 
-    is_whole = not options.only and options.scale == 1
-    return page.run(options, arguments.output or (PROJECT / "docs/benchmarks/analytics.md" if is_whole else None))
+    return page.run(options, arguments.output)
 
 
 def main(words: list[str], build: Callable[[pathlib.Path, str], None]) -> int:

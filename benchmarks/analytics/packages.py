@@ -17,6 +17,7 @@ DUCKDB = "duckdb==2.0.1"
 TANTIVY = "tantivy==0.27.0"
 TPCH_ROWS = "tpchgen-cli==4.0.0"
 TPCH_QUERIES = "duckdb==1.1.3"  # has the texts built in; DuckDB 2.0 would download an extension
+TPCDS = ("duckdb==1.5.5", "duckdb-extension-tpcds==1.5.5")  # generates the rows and has the query texts
 
 
 def install(build: pathlib.Path, *requirements: str, name: str = "venv") -> pathlib.Path:

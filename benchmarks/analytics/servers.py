@@ -52,6 +52,10 @@ class Server:
     def set_timeout(self, seconds: float) -> None:
         self.ask(f"set statement_timeout = {round(seconds * 1000)}")
 
+    def set_workers(self, count: int) -> None:
+        """Sets how many threads a query may use in addition to the session's own."""
+        self.ask(f"set max_parallel_workers_per_gather = {count}")
+
     def processor_s(self) -> float:
         """Processor time so far, of all threads."""
         return time.clock_gettime(~self.pid << 3 | 2)  # the clock that clock_getcpuclockid(3) names on Linux
@@ -93,6 +97,7 @@ def phantomd(program: pathlib.Path, parent: pathlib.Path, load: Callable[[Server
     folder = parent / "phantomd"
     is_empty = prepare_folder(folder)
     with connected(PHANTOMD, harness.Phantomd(program, folder, "--set", f"shared_buffers={buffers_mb}MB", fsync=False)) as server:
+        server.set_workers(0)  # as in POSTGRES_SETTINGS
         if is_empty:
             say(f"loading {parent.name} into {PHANTOMD}")
             load(server)

@@ -76,6 +76,10 @@ def conclude(name: str, timings: Timings, is_ordered: bool = True) -> None:
         for ours in {PHANTOMD, COLUMNAR} & answers.keys():
             if system not in (PHANTOMD, COLUMNAR) and not is_same(answers[ours], rows):
                 timings[ours].fault = f"not {system}'s rows"
+    show(name, timings)
+
+
+def show(name: str, timings: Timings) -> None:
     say(f"{name}, ms: " + "; ".join(f"{system} {timing}" for system, timing in timings.items()))
 
 

@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-import contextlib
-import dataclasses
 import functools
-import importlib
 import json
 import pathlib
 import subprocess
 import time
-from collections.abc import Callable, Iterator
 
-from . import packages, servers
+from . import column_stores, packages, servers
+from .column_stores import DUCKDB, Dataset
 from .options import Options
 from .report import say
-from .servers import COLUMNAR, POSTGRES, Rows, Server
+from .servers import COLUMNAR, POSTGRES, Server
 from .timing import Timing, Timings, conclude
 
-DUCKDB = "DuckDB"
 NAMES = [f"q{number:02}" for number in range(1, 23)]
 TABLES = {
     "region": "r_regionkey int primary key, r_name text, r_comment text",
@@ -55,43 +51,12 @@ def csv_file(build: pathlib.Path, folder: pathlib.Path, scale: float, table: str
     return file
 
 
+def dataset(build: pathlib.Path, folder: pathlib.Path, scale: float) -> Dataset:
+    return Dataset(folder, TABLES, functools.partial(csv_file, build, folder, scale))
+
+
 def load(build: pathlib.Path, folder: pathlib.Path, scale: float, server: Server) -> None:
-    for table, columns in TABLES.items():
-        say(f"  {table}")
-        server.ask(f"create table {table} ({columns})")
-        with csv_file(build, folder, scale, table).open("rb") as file:
-            file.readline()
-            server.copy(table, iter(functools.partial(file.read, 1 << 17), b""))
-
-
-@contextlib.contextmanager
-def duckdb(options: Options, parent: pathlib.Path) -> Iterator[Callable[[str], Rows]]:
-    """Gives the function that asks a loaded DuckDB in this process."""
-    packages.make_importable(options.build, packages.DUCKDB)
-    folder = parent / "duckdb"
-    is_empty = servers.prepare_folder(folder)
-    config = {"threads": 1, "autoinstall_known_extensions": False}
-    with importlib.import_module("duckdb").connect(str(folder / "tpch.duckdb"), config=config) as connection:
-        if is_empty:
-            say(f"loading {parent.name} into {DUCKDB}")
-            for table, columns in TABLES.items():
-                keyless = columns.partition(", primary key")[0].replace(" primary key", "")
-                path = str(csv_file(options.build, parent, options.scale, table)).replace("'", "''")
-                connection.execute(f"create table {table} ({keyless})")
-                connection.execute(f"copy {table} from '{path}' (header true)")
-            connection.execute("checkpoint")
-            (folder / "loaded").touch()
-        yield lambda text: connection.execute(text).fetchall()
-
-
-@contextlib.contextmanager
-def columnar(options: Options, parent: pathlib.Path) -> Iterator[Server]:
-    def load_columns(server: Server) -> None:
-        server.ask("set default_table_access_method = columnar")
-        load(options.build, parent, options.scale, server)
-
-    with servers.phantomd(options.phantomd, parent / COLUMNAR, load_columns, buffers_mb(options.scale)) as server:
-        yield dataclasses.replace(server, name=COLUMNAR)
+    dataset(build, folder, scale).load(server)
 
 
 def folder_of(options: Options) -> pathlib.Path:
@@ -111,12 +76,12 @@ def buffers_mb(scale: float) -> int:
 
 def measure(options: Options, names: list[str]) -> dict[str, Timings]:
     texts, folder = queries(options.build), folder_of(options)
-    loader = functools.partial(load, options.build, folder, options.scale)
+    data = dataset(options.build, folder, options.scale)
     lines: dict[str, Timings] = {}
     with (
-        servers.both(options.phantomd, folder, loader, buffers_mb(options.scale)) as (by_row, postgres),
-        columnar(options, folder) as by_column,
-        duckdb(options, folder) as ask_duckdb,
+        servers.both(options.phantomd, folder, data.load, buffers_mb(options.scale)) as (by_row, postgres),
+        column_stores.columnar(options, data, buffers_mb(options.scale)) as by_column,
+        column_stores.duckdb(options, data) as ask_duckdb,
     ):
         say("filling the caches")
         for table, columns in TABLES.items():
