@@ -10,7 +10,7 @@ storage::lsn_type shard<Store, Log, Environment>::commit(commit_request request)
     if constexpr (in_files) {
         if (auto refused = store_.refusal()) {
             background_.wake();  // a checkpoint ends it, once there is room
-            throw *refused;
+            throw error(*std::move(refused));
         }
     }
     staging::batch_role const role = staging::role_of(request.batch);

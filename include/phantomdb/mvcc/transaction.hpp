@@ -84,6 +84,7 @@ public:
         }
         return *this;
     }
+    // NOLINTNEXTLINE(bugprone-exception-escape): The lock table reserves room for a holder before it has to grant a lock.
     ~transaction() {
         if (is_active()) rollback();
     }
