@@ -1,6 +1,7 @@
 /// @file The engines of a `hybrid_store` in files: what one of them has lost of a move is noticed, even where its log position does
 /// not tell.
 #include <phantomdb/sim/environment.hpp>
+#include <phantomdb/storage/columnar/row_assembly.hpp>
 #include <phantomdb/storage/engines.hpp>
 
 #include "support/catch.hpp"
@@ -118,6 +119,29 @@ TEST_CASE("engines that have more than the main one say up to where the log is t
     store_type again(after, "db", small());
     CHECK(again.applied() == 1);
     CHECK(again.whole_from() == 2);
+}
+
+TEST_CASE("readers get the column groups of a checkpoint without waiting for another batch") {
+    sim::environment world;
+    store_type store(world, "db", {});
+    record(store, {5, engine::lsm, engine::lsm, std::nullopt, nullptr}, 1);
+    write_batch rows;
+    rows.put(codec::shape_record_key(5), "l");
+    for (std::int64_t i = 0; i < 500; ++i) {
+        datum const value{i};
+        std::uint8_t const is_null = 0;
+        std::string row;
+        columnar::layout_of_shape("l").encode(row, &value, &is_null);
+        rows.put(object_prefix(5) + std::to_string(i), row);
+    }
+    store.apply(rows, 2);
+    column_request const request{object_prefix(5), object_end(5), "l"};
+    CHECK(store.snapshot().columns(request) == nullptr);
+    store.checkpoint();
+    auto const cursor = store.snapshot().columns(request);
+    column_batch batch;
+    REQUIRE((cursor != nullptr && cursor->next(batch)));
+    CHECK(batch.count == 500);
 }
 
 TEST_CASE("an engine that has lost the last of a move is refused") {

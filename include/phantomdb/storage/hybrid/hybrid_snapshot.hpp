@@ -248,6 +248,9 @@ public:
         : main_(std::move(main)), others_(std::move(others)) {}
 
     lsn_type lsn() const { return main_.lsn(); }
+    hybrid_snapshot with_others(std::shared_ptr<elsewhere_type const> others) const {
+        return {main_, std::move(others)};
+    }
     /// A caller that names the keys it wants spares a routed snapshot the others. The cursor may show more.
     cursor_type cursor(std::string_view from = {}, std::string_view to = {}) const {
         if (routed() != nullptr) [[unlikely]]

@@ -136,12 +136,14 @@ public:
         lsn_type const durable = main_.checkpoint(others);
         // The main engine may have had nothing to do; whether the others can write again, somebody has to try.
         if (lsm_ != nullptr && (lsm_->refusal() || hash_->refusal() || hash_moved_.exchange(false))) others();
+        publish_lsm_files();
         return durable;
     }
     bool maintain() {
         bool more = main_.maintain();
         if (lsm_ != nullptr) more = lsm_->maintain() || more;
         if (hash_ != nullptr) more = hash_->maintain() || more;
+        publish_lsm_files();
         return more;
     }
     /// Gives back all that can be given back in the engine that holds `object` where that goes on too slowly by itself; `step()` is
@@ -465,6 +467,21 @@ private:
         }
         known_ = std::move(found);
         composed_.store(!known_->empty(), std::memory_order_relaxed);
+    }
+
+    /// Gives later readers the files that flushes and merges have written since the last batch. Until the next batch, they
+    /// would otherwise read a columnar table as rows, and keep its flushed memtables. Any thread may call it.
+    void publish_lsm_files() {
+        if constexpr (requires { lsm_->snapshot().is_rewrite_of(lsm_->snapshot()); }) {
+            if (lsm_ == nullptr || !composed_.load(std::memory_order_seq_cst)) return;
+            snapshot_type replaced;  // It may free much memory, so it outlives the lock.
+            std::lock_guard const hold(current_mutex_);
+            auto newest = lsm_->snapshot();
+            if (current_.others() == nullptr || !newest.is_rewrite_of(*current_.others()->lsm)) return;
+            auto others = std::make_shared<elsewhere<Lsm, Hash>>(*current_.others());
+            others->lsm.emplace(std::move(newest));
+            replaced = std::exchange(current_, current_.with_others(std::move(others)));
+        }
     }
 
     /// Puts the newest snapshots of the engines together, in `others` where not all is in the main one. With the lock, or before

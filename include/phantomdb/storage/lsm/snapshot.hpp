@@ -27,6 +27,8 @@ public:
         : state_(std::move(state)), lsn_(lsn) {}
 
     lsn_type lsn() const { return lsn_; }
+    /// Returns whether both snapshots show the same entries, but from different memtables or runs.
+    bool is_rewrite_of(lsm_snapshot const& other) const { return lsn_ == other.lsn_ && state_ != other.state_; }
     std::optional<stored_value> get(std::string_view key) const { return state_->get(key, key_hash(key), lsn_); }
     lsm_cursor<Environment> cursor() const { return {*state_, lsn_}; }
     /// Returns null if the store has no column groups.
