@@ -36,12 +36,17 @@
 #include <phantomdb/database/untyped_saga.ipp>
 #include <phantomdb/database/untyped_work.ipp>
 #include <phantomdb/database/work_engine.ipp>
+#include <phantomdb/env/worker_pool.ipp>
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/row_chains.ipp>
 #include <phantomdb/exec/typed/bm25_scorer.ipp>
+#include <phantomdb/exec/typed/column_reader.ipp>
 #include <phantomdb/exec/typed/integer_groups.ipp>
 #include <phantomdb/exec/typed/overflow.ipp>
 #include <phantomdb/exec/typed/stored_reader.ipp>
+#include <phantomdb/exec/vector/narrow/word_ranges.ipp>
+#include <phantomdb/exec/vector/scan/column_decoder.ipp>
+#include <phantomdb/exec/vector/simd/word_kernels.ipp>
 #include <phantomdb/exec/window_frames.ipp>
 #include <phantomdb/exec/window_partition.ipp>
 #include <phantomdb/functions/collation_key.ipp>
@@ -184,6 +189,7 @@
 #include <phantomdb/table/feed/feed_reader.ipp>
 #include <phantomdb/table/feed/slot_records.ipp>
 #include <phantomdb/table/feed/tallies.ipp>
+#include <phantomdb/table/index/columnar_method.ipp>
 #include <phantomdb/table/index/entry_decoder.ipp>
 #include <phantomdb/table/index/index_rows.ipp>
 #include <phantomdb/table/index/older_document_keys.ipp>

@@ -33,8 +33,14 @@
 #include <phantomdb/exec/compiler/plan_compiler_joins.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_operators.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_partitions.ipp>
+#include <phantomdb/exec/compiler/plan_compiler_pipelines.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_reuse.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_windows.ipp>
+#include <phantomdb/exec/parallel/morsel_exchange.ipp>
+#include <phantomdb/exec/parallel/morsels.ipp>
+#include <phantomdb/exec/parallel/parallel_pipeline.ipp>
+#include <phantomdb/exec/parallel/pipelines.ipp>
+#include <phantomdb/exec/parallel/team_run.ipp>
 #include <phantomdb/exec/spread/fragment_choice.ipp>
 #include <phantomdb/exec/vector/join/chunk_hash_join.ipp>
 #include <phantomdb/exec/vector/join/column_store.ipp>
@@ -44,11 +50,9 @@
 #include <phantomdb/exec/vector/narrow/per_entry_expression.ipp>
 #include <phantomdb/exec/vector/narrow/totals.ipp>
 #include <phantomdb/exec/vector/narrow/widening.ipp>
-#include <phantomdb/exec/vector/scan/column_decoder.ipp>
 #include <phantomdb/exec/vector/scan/columnar_scan.ipp>
 #include <phantomdb/exec/vector/scan/scan_filter.ipp>
 #include <phantomdb/exec/vector/scan/stored_chunks.ipp>
-#include <phantomdb/exec/vector/simd/word_kernels.ipp>
 #include <phantomdb/exec/vector/spill/aggregate_input.ipp>
 #include <phantomdb/exec/vector/spill/batches.ipp>
 #include <phantomdb/exec/vector/spill/chunk_output.ipp>

@@ -55,7 +55,7 @@ GRAMMAR = {
             "extract(year from @.day)"],
     "total": ["count(*)", "count({value})", "sum({integer})", "sum({decimal})", "sum({decimal})", "avg({decimal})", "avg({integer})",
               "min({integer})", "max(@.price)", "max({text})", "min(@.day)", "sum(@.real_)", "count(distinct {key})",
-              "sum({decimal}) filter (where {condition})"],
+              "sum({decimal}) filter (where {condition})", "sum(case when {condition} then {decimal} end)"],
     "partners": ["a.id = b.id", "a.code = b.code", "a.code = b.id", "a.id = b.code", "a.sparse = b.sparse", "a.note = b.note",
                  "a.price = b.price", "a.edge = b.id", "a.code = b.code and a.mode = b.mode", "a.id = b.edge and a.tiny <> b.tiny",
                  "a.code = b.code and a.day > b.day", "a.tiny = b.tiny and a.code = b.code"],
@@ -70,6 +70,8 @@ ONE_TABLE = [
     "select id, {value} from a where {condition} order by id limit 3000",
     "select distinct {key}, {key} from a where {filter}",
     "select id, {total} from a where {filter} group by id",
+    "select k, m, grouping(k, m), count(*), avg(v), sum(i), max(i), avg(i) filter (where c), count(v) from"
+    " (select {key} k, {key} m, {decimal} v, {integer} i, {condition} c from a where {filter}) s group by rollup (k, m)",
 ]
 JOINS = [
     "select {total}, {total} from a {kind} join b on {partners} where {filter}",

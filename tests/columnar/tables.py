@@ -78,7 +78,6 @@ class Tables(stage.Stage):
             self.assertEqual(self.sql(server, METHOD), [method])
             self.same(server)
         self.assertIn("USING lsm (id)", self.sql(server, "select pg_get_indexdef('by_column_pkey'::regclass)")[0])
-        self.refused(server, "create index on by_column using columnar (k)", "55000")
         self.assertEqual(self.sql(server, "drop table by_column; checkpoint; select * from phantomdb_check()"), [])
 
     def test_snapshots_and_own_writes(self):

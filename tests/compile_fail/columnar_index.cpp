@@ -1,5 +1,4 @@
-// expect: engine `columnar` is for tables, not for the indexes of table `users`
-#include <phantomdb/schema/document.hpp>
+// expect: a columnar index of table `users` can only list members
 #include <phantomdb/schema/table.hpp>
 
 namespace pdb = phantomdb;
@@ -8,12 +7,11 @@ struct user {
     int id;
     std::string name;
 };
-BOOST_HANA_ADAPT_STRUCT(user, id, name);
 
-using by_name = pdb::index<"by_name", &user::name>;
 #ifdef PHANTOMDB_CONTROL
-using checked = pdb::table<"users", user, pdb::primary_key<&user::id>, by_name, pdb::engine::columnar>;
+using by_name = pdb::index<"by_name", &user::name>;
 #else
-using checked = pdb::table<"users", user, pdb::primary_key<&user::id>, pdb::kept_by<pdb::engine::columnar, by_name>>;
+using by_name = pdb::unique_index<"by_name", &user::name>;
 #endif
+using checked = pdb::table<"users", user, pdb::primary_key<&user::id>, pdb::kept_by<pdb::engine::columnar, by_name>>;
 static_assert(pdb::must_be_sound<checked>::done);

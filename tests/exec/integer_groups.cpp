@@ -10,7 +10,7 @@
 
 TEST_CASE("integer keys are numbered in the order of their first appearance") {
     using limits = std::numeric_limits<std::int64_t>;
-    auto const count = GENERATE(0, 1, 40, 3000);
+    auto const count = GENERATE(0, 1, 40, 3000, 9000);
     auto const spread = GENERATE(std::uint64_t{1}, 64, 5000, ~std::uint64_t{0});
     auto const least = GENERATE(limits::min(), -20, limits::max() - 100);
     bool const is_sorted = GENERATE(false, true);
@@ -31,8 +31,10 @@ TEST_CASE("integer keys are numbered in the order of their first appearance") {
     groups.settle();
     keys.insert(keys.end(), {limits::min(), limits::max(), 0});
     for (int i = 0; i < 500; ++i) keys.push_back(draw());
-    for (std::int64_t const key : keys)
+    for (std::int64_t const key : keys) {
         differences += groups.find(std::tuple(key)) != (numbers.contains(key) ? numbers[key] : groups.none);
+        differences += numbers.contains(key) && !groups.may_have(key);
+    }
     CHECK(differences == 0);
     CHECK(groups.size() == numbers.size());
 }

@@ -143,19 +143,21 @@ std::vector<sql_result> run_script(std::vector<script_statement> const& statemen
 /// Runs a script without any rewrite, and without each single one, in the database `name`, which is made anew each time. In the short
 /// form of the tests, scripts that are not about subqueries, joins or plans take just one of the single ones.
 /// Another run has so little memory that everything spills. The scripts that take all rewrites also run on columnar
-/// tables, with a checkpoint after each change of rows to write these as columns.
+/// tables, with a checkpoint after each change of rows to write these as columns. That run and the one without rewrites
+/// force parallel plans.
 void run_with_other_settings(std::vector<script_statement> const& statements, std::vector<sql_result> const& answers,
                              phantomd_server const& server, std::string const& name) {
     std::vector<std::string> settings{"all"};
     auto const& rewrites = phantomdb::plan::rewrite_names;
     static std::regex const about_plans("subqueries|unnested|joined|common_tables|indexes|plans");
     static std::regex const changes_rows("^(INSERT|UPDATE|DELETE|MERGE|COMMIT|ALTER TABLE)");
-    std::string const columnar = "default_table_access_method=columnar";
+    std::string const columnar = "default_table_access_method=columnar -c force_parallel_mode=on";
     bool const takes_all = std::getenv("PHANTOMDB_LONG_TESTS") != nullptr ||
                            std::getenv("PHANTOMDB_SCRIPTS") != nullptr || std::regex_search(name, about_plans);
     if (takes_all) settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
     else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
     for (std::string& skipped : settings) skipped.insert(0, "phantomdb.skip_rewrites=");
+    settings.front() += " -c force_parallel_mode=on";
     settings.emplace_back("phantomdb.operator_memory=1");
     if (takes_all) settings.push_back(columnar);
     sql_client owner(server.connection());

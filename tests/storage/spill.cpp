@@ -87,6 +87,22 @@ TEST_CASE("spill: an external sort equals a stable sort") {
     }
 }
 
+TEST_CASE("spill: a sort on several threads equals a stable sort") {
+    env::worker_pool pool;
+    for (bool const has_one_key : {false, true}) {
+        spill_stage stage(0);
+        record_sorter sorter(stage.account.get(), -1, {&pool, 3, 3});
+        std::vector<std::pair<std::string, std::string>> expected(50'000), sorted;
+        for (std::size_t i = 0; i < expected.size(); ++i) {
+            expected[i] = {has_one_key ? "the same long key" : stage.key(), std::to_string(i)};
+            sorter.add(expected[i].first, expected[i].second);
+        }
+        std::ranges::stable_sort(expected, {}, &decltype(expected)::value_type::first);
+        for (slice record; sorter.next(record);) sorted.emplace_back(record.key, record.value);
+        CHECK(sorted == expected);
+    }
+}
+
 TEST_CASE("spill: a write set equals a map through spills, erased spans and savepoints") {
     spill_stage stage(1);
     write_tree tree;

@@ -59,7 +59,7 @@ std::string obstacle_of_index(table_mapping const& table, index_entry const& ind
 bool has_unambiguous_engine(table_entry const& table, index_entry const& index) {
     return std::ranges::none_of(table.indexes, [&](index_entry const& other) {
         return other.columns == index.columns && other.first_key == index.first_key && other.method != index.method &&
-               other.method != "hash" && (!other.is_primary || table.has_insertion_order);
+               other.method != "hash" && other.method != "columnar" && (!other.is_primary || table.has_insertion_order);
     });
 }
 
@@ -69,9 +69,10 @@ std::string index_option(table_mapping const& table, index_entry const& index) {
                ">";
     std::string const pointers = member_pointers(table, index.columns);
     if (index.is_constraint) return "pdb::unique<" + pointers + ">";
-    char const* const kind = index.method == "hash" ? "pdb::hash_index<"
-                             : index.is_unique      ? "pdb::unique_index<"
-                                                    : "pdb::index<";
+    char const* const kind = index.method == "hash"       ? "pdb::hash_index<"
+                             : index.method == "columnar" ? "pdb::columnar_index<"
+                             : index.is_unique            ? "pdb::unique_index<"
+                                                          : "pdb::index<";
     std::string option = kind + cpp_literal(index.name) + ", " + pointers + ">";
     if (index.included.empty() || !has_members_for(table, index.included)) return option;
     return "pdb::including<" + option + ", " + member_pointers(table, index.included) + ">";
@@ -113,7 +114,7 @@ void map_index(table_mapping& table, index_entry const& index, name_scope& scope
             "inline constexpr auto " + constant + " =\n    " + translate_predicate(table, index.predicate) + ";\n";
         option = "pdb::partial<" + option + ", " + constant + ">";
     }
-    if (is_named_engine(index.method)) {
+    if (is_named_engine(index.method) && index.method != "columnar") {
         if (has_unambiguous_engine(*table.source, index))
             option = "pdb::kept_by<pdb::engine::" + index.method + ", " + option + ">";
         else table.leave_out("The engine of index", index.name, "another index has the same columns");

@@ -42,6 +42,7 @@ inline constexpr value_function value_functions[] = {
     {"multirange_send", 4234}, {"xid8recv", 5082}, {"xid8send", 5083},
     {"heap_tableam_handler", 3}, {"bthandler", 330}, {"hashhandler", 331}, {"lsm_tableam_handler", 9001},  // of pg_am
     {"hybrid_tableam_handler", 9002}, {"lsmhandler", 9003}, {"hybridhandler", 9004}, {"columnar_tableam_handler", 9007},
+    {"columnarhandler", 9008},
     {"gisthandler", 332}, {"ginhandler", 333}, {"spghandler", 334}, {"brinhandler", 335}, {"blhandler", 9005},
     {"bm25handler", 9006},
     {"byteaout", 31}, {"charout", 33}, {"namein", 34}, {"nameout", 35}, {"int2in", 38}, {"int2out", 39},

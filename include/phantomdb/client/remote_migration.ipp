@@ -57,6 +57,7 @@ private:
         if (table.kind == 0) create_table(shape);
         else compare_columns(shape), compare_storage(shape);
         for (key_shape const& key : shape.keys) {
+            if (key.is_columnar() && !is_phantomdb_) continue;  // PostgreSQL has no such index, and needs none.
             if (key.is_search()) compare_search_index(shape, key);
             else if (!key.primary || table.kind != 0) compare_key(shape, key);
         }
@@ -241,7 +242,12 @@ private:
                 return (", " + index.included + ",").find(", " + column_list(shape, {member}) + ",") !=
                        std::string::npos;
             };
-            if (!index.is_ordinary() || !std::ranges::all_of(key.included, is_included)) continue;
+            auto const is_copied = [&](std::int16_t member) {
+                return (", " + index.columns + ",").find(", " + column_list(shape, {member}) + ",") !=
+                       std::string::npos;
+            };
+            if (key.is_columnar() && index.method == "columnar" && std::ranges::all_of(key.columns, is_copied)) return;
+            if (key.is_columnar() || !index.is_ordinary() || !std::ranges::all_of(key.included, is_included)) continue;
             bool const has_columns = key.path.empty()
                                          ? index.columns == columns && index.expression.empty()
                                          : index.expression == path + ")" || index.expression == path + "::text)";

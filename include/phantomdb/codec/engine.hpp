@@ -32,10 +32,10 @@ enum class engine : std::uint8_t {
     lsm = 1,       ///< sorted runs that are merged in the background: many writes, little space
     hash = 2,      ///< indexes only: an entry is found by the hash of its columns, in no order
     hybrid = 3,    ///< b-tree or log-structured, as the engine sees fit
-    columnar = 4,  ///< Only tables can have it. No engine record names it: see `stored_in`.
+    columnar = 4,  ///< No engine record names it: see `stored_in`.
 };
 
-/// A columnar table is in the LSM engine, and has a shape record too (column_shape.hpp).
+/// A columnar table or index is in the LSM engine, and has a shape record too (column_shape.hpp).
 constexpr engine stored_in(engine method) { return method == engine::columnar ? engine::lsm : method; }
 inline constexpr int engine_count = 4;
 

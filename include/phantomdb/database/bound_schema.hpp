@@ -69,6 +69,14 @@ inline bool has_included(schema::index_descriptor const& index, key_shape const&
     });
 }
 
+inline bool has_columns(schema::index_descriptor const& index, key_shape const& key,
+                        std::vector<std::int16_t> const& columns) {
+    return std::ranges::all_of(key.columns, [&](std::int16_t member) {
+        return std::ranges::count(index.keys, columns[static_cast<std::size_t>(member)], &schema::index_key::column) >
+               0;
+    });
+}
+
 /// The stored index a key of the program stands for: the same columns in the same order, as unique, and hashed if the key is.
 /// -1: none.
 inline int find_index(schema::table_descriptor const& table, table_shape const& shape, key_shape const& key,
@@ -76,6 +84,8 @@ inline int find_index(schema::table_descriptor const& table, table_shape const& 
     if (key.is_search()) return find_search_index(table, shape, key, columns);
     for (std::size_t i = 0; i < table.indexes.size(); ++i) {
         auto const& index = table.indexes[i];
+        if (index.is_columnar() && key.is_columnar() && has_columns(index, key, columns)) return static_cast<int>(i);
+        if (index.is_columnar() || key.is_columnar()) continue;
         if (index.is_search() || index.is_definition_only() || !has_included(index, key, columns)) continue;
         if (index.primary != key.primary || (key.unique && !index.unique)) continue;
         if (!key.path.empty() && index.keys.size() == 1 && !index.is_partial()) {

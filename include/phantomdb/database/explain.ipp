@@ -72,7 +72,13 @@ private:
         }
         if (plan::enters_arrays(node.access))
             out_ += " (" + std::string(table.keys[static_cast<std::size_t>(node.index)].path) + ")";
-        if (node.is_index_only) out_ += ", index only";
+        if (node.reads_columns()) {
+            out_ += ", by columns";
+            if (node.index != plan::none && table.keys[static_cast<std::size_t>(node.index)].is_columnar())
+                out_ += " of " + std::string(table.keys[static_cast<std::size_t>(node.index)].name);
+        } else if (node.is_index_only) {
+            out_ += ", index only";
+        }
         if (node.any_of != query::none) out_ += ", for each of several values";
         if (node.reverse) out_ += ", backwards";
     }

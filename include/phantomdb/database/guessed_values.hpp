@@ -29,7 +29,8 @@ public:
 
     constexpr bool is_indexed(query::node column) const {
         return holds_for_any(table_->keys, [&](key_shape const& key) {
-            return !key.is_search() && holds_for_any(key.columns, [&](std::int16_t part) { return part == column; });
+            return !key.is_search() && !key.is_columnar() &&
+                   holds_for_any(key.columns, [&](std::int16_t part) { return part == column; });
         });
     }
 

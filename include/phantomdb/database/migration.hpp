@@ -151,6 +151,7 @@ private:
     std::optional<bool> change_engine(schema::table_descriptor& table, table_shape const& shape, key_shape const& key,
                                       std::vector<std::int16_t> const& columns) {
         int at = find_index(table, shape, key, columns);
+        if (key.is_columnar()) return at < 0 ? std::nullopt : std::optional(false);
         for (std::size_t i = 0; at < 0 && i < table.indexes.size(); ++i) {
             auto const& other = table.indexes[i];
             bool same = !key.name.empty() && other.name == key.name && other.is_plain() && !key.is_partial() &&

@@ -7,6 +7,7 @@
 /// The planner is the one SQL has; database/typed_planner.hpp says how it is used at build time.
 #pragma once
 
+#include <phantomdb/database/column_scans.hpp>
 #include <phantomdb/database/index_only_scans.hpp>
 #include <phantomdb/database/table_walks.hpp>
 #include <phantomdb/database/typed_planner.hpp>
@@ -35,6 +36,7 @@ constexpr planned_query plan_query(auto const& lowered) {
                                               lowered.skipped_rewrites);
     result.plan = plan::narrow_full_scans(result.ir.view(), facts.tables, std::move(result.plan));
     result.plan = with_index_only_scans(result.ir.view(), lowered.tables, std::move(result.plan));
+    if constexpr (HasKeys) result.plan = with_column_scans(result.ir.view(), lowered.tables, std::move(result.plan));
     return result;
 }
 

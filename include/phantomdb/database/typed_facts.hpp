@@ -12,12 +12,18 @@ namespace phantomdb::detail {
 
 constexpr plan::table_facts facts_of(table_shape const& table) {
     plan::table_facts made;
+    made.is_columnar = table.method == schema::engine::columnar;
     for (auto const& key : table.keys) {
         if (key.is_search()) {
             made.indexes.push_back(search_facts_of(table, key));
             continue;
         }
         plan::index_facts index;
+        if (key.is_columnar()) {
+            index.is_columnar = index.partial = true;
+            made.indexes.push_back(std::move(index));
+            continue;
+        }
         for (std::int16_t column : key.columns) {
             index.columns.push_back(column);
             index.descending.push_back(false);
@@ -77,7 +83,7 @@ public:
     constexpr std::string_view text_of(query::node) const override { return {}; }
     constexpr bool covers(query::query_view const& q, query::node source, std::size_t index,
                           array_view<query::node> conjuncts) const override {
-        if (!table_->keys[index].is_partial()) return true;
+        if (!table_->keys[index].is_partial()) return !table_->keys[index].is_columnar();
         query::lowered_predicate const predicate(*table_, table_->keys[index].predicate);
         query::query_view const own = predicate.query.ir.view();
         return holds_for_all(predicate.conjuncts, [&](query::node wanted) {

@@ -150,6 +150,8 @@ public:
         std::int64_t slow_plan_ms = 100, logged_plan_ms = -1, deadlock_timeout_ms = 1000;
         bool tracks_statements = true, logs_durations = false, logs_lock_waits = false;
         logged_statements log_statement = logged_statements::nothing;
+        std::size_t workers_per_query = 2, maintenance_workers = 2, workers_in_all = 8;
+        bool forces_workers = false;
         bool synchronous_commit = true;
         bool standard_strings = true;
         bool reads_locally = false;    ///< phantomdb.read_consistency

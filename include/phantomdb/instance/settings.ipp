@@ -601,6 +601,14 @@ void session_settings::apply(std::string const& key, held const& what) {
         active_.work_memory_kb = std::stoll(now);
     } else if (key == "phantomdb.operator_memory") {
         active_.operator_memory_kb = std::stoll(now);
+    } else if (key == "max_parallel_workers_per_gather") {
+        active_.workers_per_query = std::stoul(now);
+    } else if (key == "max_parallel_maintenance_workers") {
+        active_.maintenance_workers = std::stoul(now);
+    } else if (key == "max_parallel_workers") {
+        active_.workers_in_all = std::stoul(now);
+    } else if (key == "force_parallel_mode") {
+        active_.forces_workers = now != "off";
     } else if (key == "temp_file_limit") {
         active_.temp_file_limit_kb = std::stoll(now);
     } else if (key == "log_temp_files") {

@@ -99,6 +99,9 @@ public:
         double const total = estimates::rows_of(table_);
         priced_access best = priced({}, 1, total);
         bool has_best = order.empty();
+        for (std::size_t i = 0; has_best && i < table_.indexes.size(); ++i) {
+            if (auto const copy = columnar_path(i, total); copy && copy->cost < best.cost) best = *copy;
+        }
         auto const consider = [&](index_match const& match, double seeks, double visited) {
             index_facts const& way = table_.indexes[match.choice.index];
             if (way.partial) visited = lesser(visited, way.entries);
@@ -144,6 +147,17 @@ public:
     }
 
 private:
+    /// Typed plans get their columnar indexes afterwards. A lookup needs rows, and so do the nodes that hold shards.
+    constexpr std::optional<priced_access> columnar_path(std::size_t ordinal, double rows) const {
+        if (!table_.indexes[ordinal].is_columnar || !table_.has_run_time_scans || !takes_any_bound_ ||
+            table_.distance > 0)
+            return std::nullopt;
+        index_match whole;
+        whole.choice.index = static_cast<node>(ordinal);
+        priced_access const path = priced(whole, 1, rows);
+        return path.choice.is_index_only ? std::optional(path) : std::nullopt;
+    }
+
     constexpr std::optional<priced_access> search_path(std::size_t ordinal, array_view<query::sort_key> order) const {
         if (table_.is_partitioned && !order.empty()) return std::nullopt;
         auto match = match_search(q, table_, ordinal, source_, conjuncts_, unbound_, takes_any_bound_, order);
@@ -252,7 +266,8 @@ private:
             if (!index.primary) each += cost_per_entry(path.choice);
             if (index.hashed) seeks *= 0.9;
         }
-        if (table_.is_columnar && (match.choice.index == none || table_.indexes[match.choice.index].primary)) {
+        bool const reads_table = match.choice.index == none || table_.indexes[match.choice.index].primary;
+        if (reads_table ? table_.is_columnar : table_.indexes[match.choice.index].is_columnar) {
             each = costs::scanned_column_row + costs::column_condition * tests;
             seek = costs::assembled_row;
         } else if (table_.is_columnar && !path.choice.is_index_only) {

@@ -84,6 +84,7 @@ private:
     /// A `join_probe` tests all predicates of a leaf itself, so it needs the columns of those that the index decides.
     constexpr node with_all_columns(node leaf_plan) {
         plan_node copy = at(leaf_plan);
+        if (copy.reads_columns()) copy.index = none;
         return std::exchange(copy.is_index_only, false) ? out.add(copy) : leaf_plan;
     }
 

@@ -299,7 +299,9 @@ private:
             if (std::string why = why_no_path_index(p); !why.empty()) made.details.emplace_back("No Index", why);
             return;
         }
-        made.label = p.is_index_only && !is_search(p.access) ? "Index Only Scan" : "Index Scan";
+        made.label = p.reads_columns()                         ? "Columnar Index Scan"
+                     : p.is_index_only && !is_search(p.access) ? "Index Only Scan"
+                                                               : "Index Scan";
         if (p.reverse) made.label += " Backward";
         if (names_) made.index = names_(r.table, p.index);
         if (is_search(p.access)) return search(p, made);

@@ -4,6 +4,7 @@
 /// each piece alone, put together.
 #pragma once
 
+#include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/plan.hpp>
 
 #include <cstddef>
@@ -70,6 +71,10 @@ constexpr merging merging_of(aggregate_id id) {
     return adds && is_exact ? merging::by_state : merging::impossible;
 }
 
+inline bool is_mergeable(query::expression const& call) {
+    return !call.flag && call.order.count == 0 && merging_of(call.aggregate) != merging::impossible;
+}
+
 /// Calls `visit(plan node)` for `root` and all operators below it.
 template <class Visit>
 void for_each_operator(plan_view const& plan, node root, Visit const& visit) {
@@ -81,5 +86,10 @@ void for_each_operator(plan_view const& plan, node root, Visit const& visit) {
 
 /// The expressions that an operator of a fragment computes, without their operands.
 std::vector<node> expressions_of_operator(query::query_view const& query, plan_view const& plan, node number);
+
+/// Returns whether another node or thread computes the same values for them from the columns of `sources`, the parameters,
+/// the formats and the statement's times.
+bool has_portable_expressions(query::query_view const& query, plan_view const& plan, node number,
+                              source_set const& sources);
 
 }  // namespace phantomdb::plan

@@ -29,6 +29,54 @@ std::vector<node> expressions_of_operator(query_view const& query, plan_view con
 
 namespace {
 
+/// A holder's stack may be smaller than a session's.
+constexpr std::size_t most_fragment_depth = 100;
+
+struct portability {
+    bool is_portable(node number, source_set const& sources, std::size_t depth) const {
+        expression const& e = q_.expressions[number];
+        if (e.relation != none || depth > most_fragment_depth) return false;
+        if (e.kind == expression_kind::column) return sources.has(e.source);
+        if (e.kind == expression_kind::call && !is_portable(e.function)) return false;
+        bool const converts =
+            e.kind == expression_kind::cast || (e.kind == expression_kind::call && !is_comparison(e.function));
+        bool result = !converts || !needs_catalog(e.type.id);
+        for_each_operand(q_, e, [&](node operand) {
+            if (is_built_in_configuration(e, q_.expressions[operand])) return;
+            result = result && !(converts && needs_catalog(q_.expressions[operand].type.id)) &&
+                     is_portable(operand, sources, depth + 1);
+        });
+        return result;
+    }
+
+    /// The functions of text search need no catalog for such an operand.
+    bool is_built_in_configuration(query::expression const& call, query::expression const& operand) const {
+        return operand.type.id == type_id::regconfig && operand.kind == query::expression_kind::literal &&
+               call.kind == query::expression_kind::call &&
+               signature_of(call.function).arguments[0] == type_id::regconfig &&
+               query::datum_of(q_, q_.literals[operand.detail]).i < schema::first_user_id;
+    }
+    static bool is_comparison(function_id function) {
+        static constexpr std::string_view names[] = {"=", "<>", "<", "<=", ">", ">="};
+        return std::ranges::count(names, signature_of(function).name) != 0;
+    }
+    static bool needs_catalog(type_id type) {
+        return is_catalog_type(type) || is_object_reference(type) || is_object_reference(element_of(type));
+    }
+    static bool is_portable(function_id function) {
+        volatility const changes = signature_of(function).changes();
+        if (function >= first_packed_function) return changes == volatility::immutable;
+#define X(enumerator, ...) function_id::enumerator,
+        static constexpr function_id about_sessions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X) function_id::call_with_spread};
+        static constexpr function_id about_users[] = {PHANTOMDB_SESSION_FUNCTIONS(X)};
+#undef X
+        if (changes == volatility::stable && std::ranges::count(about_users, function) != 0) return false;
+        return changes != volatility::volatile_ && std::ranges::count(about_sessions, function) == 0;
+    }
+
+    query_view q_;
+};
+
 class fragment_finder {
 public:
     fragment_finder(query_view query, plan_view plan, table_places const& places)
@@ -51,9 +99,6 @@ public:
     }
 
 private:
-    /// A holder's stack may be smaller than a session's.
-    static constexpr std::size_t most_depth = 100;
-
     /// An operator that can run on a piece, with all below it.
     struct part {
         source_set sources{};
@@ -83,12 +128,9 @@ private:
         plan_node const& p = plan_.nodes[number];
         if (p.left == none || !is_cut(parts_[p.left])) return {};
         part const& input = *parts_[p.left];
-        bool const is_aggregate =
-            p.kind == operator_kind::aggregate && p.left_keys.count == 0 &&
-            std::ranges::all_of(q_.list(q_.relations[p.relation].aggregates), [&](node call) {
-                expression const& e = q_.expressions[call];
-                return !e.flag && e.order.count == 0 && merging_of(e.aggregate) != merging::impossible;
-            });
+        bool const is_aggregate = p.kind == operator_kind::aggregate && p.left_keys.count == 0 &&
+                                  std::ranges::all_of(q_.list(q_.relations[p.relation].aggregates),
+                                                      [&](node call) { return is_mergeable(q_.expressions[call]); });
         bool const is_repeated = (p.kind == operator_kind::sort && p.bound != none) ||
                                  (p.kind == operator_kind::distinct && !input.keeps_side);
         if (!(is_aggregate || is_repeated) || !has_portable_expressions(number, input.sources)) return {};
@@ -108,7 +150,8 @@ private:
             case operator_kind::lookup_join: result = joined(p); break;
             default: break;
         }
-        if (!result || ++result->depth > most_depth || !has_portable_expressions(number, result->sources)) return {};
+        if (!result || ++result->depth > most_fragment_depth || !has_portable_expressions(number, result->sources))
+            return {};
         if (p.kind == operator_kind::project) result->sources.add(q_.relations[p.relation].source);
         return result;
     }
@@ -182,50 +225,7 @@ private:
     }
 
     bool has_portable_expressions(node number, source_set const& sources) const {
-        return std::ranges::all_of(expressions_of_operator(q_, plan_, number),
-                                   [&](node e) { return is_portable(e, sources, 0); });
-    }
-
-    /// Whether another node computes the same from `sources`, the parameters, the formats and the statement's times.
-    bool is_portable(node number, source_set const& sources, std::size_t depth) const {
-        expression const& e = q_.expressions[number];
-        if (e.relation != none || depth > most_depth) return false;
-        if (e.kind == expression_kind::column) return sources.has(e.source);
-        if (e.kind == expression_kind::call && !is_portable(e.function)) return false;
-        bool const converts =
-            e.kind == expression_kind::cast || (e.kind == expression_kind::call && !is_comparison(e.function));
-        bool result = !converts || !needs_catalog(e.type.id);
-        for_each_operand(q_, e, [&](node operand) {
-            if (is_built_in_configuration(e, q_.expressions[operand])) return;
-            result = result && !(converts && needs_catalog(q_.expressions[operand].type.id)) &&
-                     is_portable(operand, sources, depth + 1);
-        });
-        return result;
-    }
-
-    /// The functions of text search need no catalog for such an operand.
-    bool is_built_in_configuration(query::expression const& call, query::expression const& operand) const {
-        return operand.type.id == type_id::regconfig && operand.kind == query::expression_kind::literal &&
-               call.kind == query::expression_kind::call &&
-               signature_of(call.function).arguments[0] == type_id::regconfig &&
-               query::datum_of(q_, q_.literals[operand.detail]).i < schema::first_user_id;
-    }
-    static bool is_comparison(function_id function) {
-        static constexpr std::string_view names[] = {"=", "<>", "<", "<=", ">", ">="};
-        return std::ranges::count(names, signature_of(function).name) != 0;
-    }
-    static bool needs_catalog(type_id type) {
-        return is_catalog_type(type) || is_object_reference(type) || is_object_reference(element_of(type));
-    }
-    static bool is_portable(function_id function) {
-        volatility const changes = signature_of(function).changes();
-        if (function >= first_packed_function) return changes == volatility::immutable;
-#define X(enumerator, ...) function_id::enumerator,
-        static constexpr function_id about_sessions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X) function_id::call_with_spread};
-        static constexpr function_id about_users[] = {PHANTOMDB_SESSION_FUNCTIONS(X)};
-#undef X
-        if (changes == volatility::stable && std::ranges::count(about_users, function) != 0) return false;
-        return changes != volatility::volatile_ && std::ranges::count(about_sessions, function) == 0;
+        return phantomdb::plan::has_portable_expressions(q_, plan_, number, sources);
     }
 
     query_view q_;
@@ -235,6 +235,11 @@ private:
 };
 
 }  // namespace
+
+bool has_portable_expressions(query_view const& query, plan_view const& plan, node number, source_set const& sources) {
+    return std::ranges::all_of(expressions_of_operator(query, plan, number),
+                               [&](node e) { return portability{query}.is_portable(e, sources, 0); });
+}
 
 std::vector<fragment> find_fragments(query_view query, plan_view plan, table_places const& places) {
     return fragment_finder(query, plan, places).run();

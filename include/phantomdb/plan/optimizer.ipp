@@ -18,6 +18,7 @@
 #include <phantomdb/plan/rewrite/index_ends.hpp>
 #include <phantomdb/plan/rewrite/outer_joins.hpp>
 #include <phantomdb/plan/rewrite/pushed_conditions.hpp>
+#include <phantomdb/plan/rewrite/rolled_up_sets.hpp>
 #include <phantomdb/plan/rewrite/split_conditions.hpp>
 #include <phantomdb/plan/rewrite/split_row_tests.hpp>
 #include <phantomdb/plan/rewrite/spread_constants.hpp>
@@ -52,6 +53,7 @@ public:
         }
         if (!is_worth_rewriting() || is_skipped("all")) return planned(q_, options_.probe);
         is_tree_ = compact(q_, most_nodes_);
+        if (grouping_set_roller::has_grouping_sets(q_.view())) apply<grouping_set_roller>("roll_up_sets");
         apply<project_folder>("fold_projects");
         apply<condition_splitter>("split_conditions");
         apply<outer_join_simplifier>("simplify_outer_joins");

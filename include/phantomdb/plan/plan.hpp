@@ -104,6 +104,11 @@ struct plan_node {
     std::int64_t startup = 0;                ///< the part of `cost` before the first row
     friend constexpr bool operator==(plan_node const&, plan_node const&) = default;
 
+    /// Returns whether a scan reads vectors instead of rows: those of a columnar index, or in a typed plan also those of a
+    /// columnar table.
+    constexpr bool reads_columns() const {
+        return is_index_only && (access == plan::access::full || access == plan::access::primary_range);
+    }
     constexpr node fixed_keys() const { return equal.count + std::popcount(null_keys); }
     constexpr bool is_null_key(std::size_t position) const { return position < 32 && (null_keys >> position & 1) != 0; }
 };

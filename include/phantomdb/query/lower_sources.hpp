@@ -13,7 +13,9 @@ constexpr node lowering::table_ordinal(table_shape const& table) {
     for (std::size_t i = 0; i < out_.tables.size(); ++i) {
         if (is_same(*out_.tables[i], table)) return static_cast<node>(i);
     }
-    for (key_shape const& key : table.keys) out_.is_basic = out_.is_basic && !key.is_partial() && !key.is_search();
+    for (key_shape const& key : table.keys)
+        out_.is_basic = out_.is_basic && !key.is_partial() && !key.is_search() && !key.is_columnar();
+    out_.is_basic = out_.is_basic && table.method != schema::engine::columnar;
     out_.tables.push_back(&table);
     return static_cast<node>(out_.tables.size() - 1);
 }

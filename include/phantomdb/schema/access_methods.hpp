@@ -30,6 +30,7 @@ inline constexpr access_method access_methods[] = {
     {9003, "lsm", "lsmhandler", false, schema::engine::lsm},
     {9004, "hybrid", "hybridhandler", false, schema::engine::hybrid},
     {9007, "columnar", "columnar_tableam_handler", true, schema::engine::columnar},
+    {9008, "columnar", "columnarhandler", false, schema::engine::columnar},
 };
 
 /// The index methods that are not storage engines. Indexes of `brin` and `bloom` are definitions without entries.
@@ -91,7 +92,7 @@ inline schema::engine index_engine_named(std::string_view name) {
         throw error(errc::feature_not_supported, "access method \"" + std::string(name) + "\" is not supported")
             .with_hint("Use btree, the default.");
     }
-    if (name == "heap" || name == "columnar") {
+    if (name == "heap") {
         throw error(errc::object_not_in_prerequisite_state,
                     "access method \"" + std::string(name) + "\" is not of type INDEX");
     }

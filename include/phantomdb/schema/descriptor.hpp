@@ -187,6 +187,8 @@ struct index_descriptor {
     bool calls_routines() const { return !routine_settings.empty(); }
     bool needs_session() const { return calls_routines() && routine_bodies.empty(); }
     bool is_exclusion() const { return !exclusion_operators.empty(); }
+    /// A *columnar index* is a copy of its columns: table/index/columnar_method.ipp.
+    bool is_columnar() const { return method == engine::columnar; }
     bool is_search() const { return !search_method.empty(); }
     /// Returns the name after USING, except for a primary key.
     std::string_view method_name() const {
@@ -196,7 +198,7 @@ struct index_descriptor {
     bool is_primary_constraint() const { return primary || stands_for_primary; }
     bool is_definition_only() const { return !absent_method.empty(); }
     /// Whether a row may lack an entry of the form above.
-    bool is_partial() const { return !predicate.empty() || is_definition_only() || is_search(); }
+    bool is_partial() const { return !predicate.empty() || is_definition_only() || is_search() || is_columnar(); }
     bool is_computed() const {
         return std::any_of(keys.begin(), keys.end(), [](index_key const& key) { return key.is_computed(); });
     }
@@ -296,8 +298,14 @@ struct table_descriptor {
     bool is_partitioned() const { return partitioned_by != partition_strategy::none; }
     bool is_partition() const { return bound.has_value(); }
 
+    bool has_columnar_index() const {
+        return std::any_of(indexes.begin(), indexes.end(), [](auto const& index) { return index.is_columnar(); });
+    }
+    bool has_column_groups() const { return method == engine::columnar || has_columnar_index(); }
+
     /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
     unsigned archive_version() const {
+        if (has_columnar_index()) return 11;
         if (method == engine::columnar) return 10;
         if (is_partitioned() || is_partition()) return 9;
         if (row_security.is_used()) return 8;

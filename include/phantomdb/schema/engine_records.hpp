@@ -15,7 +15,7 @@ namespace phantomdb::schema {
 inline std::map<object_id, engine> engines_of(table_descriptor const& table) {
     std::map<object_id, engine> made{{table.id, codec::stored_in(table.method)}};
     for (auto const& index : table.indexes) {
-        if (!index.primary) made.emplace(index.id, index.method);
+        if (!index.primary) made.emplace(index.id, codec::stored_in(index.method));
     }
     return made;
 }
@@ -26,6 +26,19 @@ inline std::optional<std::string> column_shape_of(table_descriptor const* table)
     std::string shape;
     for (auto const& column : table->columns) shape.push_back(codec::shape_letter(column.type.id));
     return shape;
+}
+
+/// Returns the shapes of a table and of its indexes, as far as they are columnar. `table` may be null.
+inline std::map<object_id, std::string> column_shapes_of(table_descriptor const* table) {
+    std::map<object_id, std::string> shapes;
+    if (table == nullptr) return shapes;
+    if (auto own = column_shape_of(table)) shapes[table->id] = *std::move(own);
+    for (auto const& index : table->indexes) {
+        for (std::size_t k = 0; index.is_columnar() && k < index.keys.size(); ++k)
+            shapes[index.id] +=
+                codec::shape_letter(table->columns[static_cast<std::size_t>(index.keys[k].column)].type.id);
+    }
+    return shapes;
 }
 
 /// Brings the records from what `before` asked for to what `after` does; null: there is no such table.
@@ -49,10 +62,12 @@ void change_engine_records(Transaction& transaction, table_descriptor const* bef
             transaction.put(codec::engine_record_key(id), codec::engine_record_value(kept_by));
         }
     }
-    auto const shape = column_shape_of(after);
-    if (shape == column_shape_of(before)) return;
-    if (shape) transaction.put(codec::shape_record_key(after->id), *shape);
-    else transaction.erase(codec::shape_record_key(before->id));
+    auto old_shapes = column_shapes_of(before);
+    for (auto const& [id, shape] : column_shapes_of(after)) {
+        if (old_shapes[id] != shape) transaction.put(codec::shape_record_key(id), shape);
+        old_shapes.erase(id);
+    }
+    for (auto const& [id, shape] : old_shapes) transaction.erase(codec::shape_record_key(id));
 }
 
 }  // namespace phantomdb::schema

@@ -6,8 +6,8 @@
 namespace phantomdb::schema {
 
 std::vector<std::int16_t> columns_to_store(table_descriptor const& table, index_descriptor const& index) {
-    if (index.primary || index.method == engine::hash || index.is_search() || index.is_definition_only() ||
-        !paths_of(index).empty())
+    if (index.primary || index.method == engine::hash || index.is_search() || index.is_columnar() ||
+        index.is_definition_only() || !paths_of(index).empty())
         return {};
     std::vector<std::int16_t> columns = index.included;
     for (index_key const& key : index.keys) {

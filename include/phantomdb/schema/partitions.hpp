@@ -82,8 +82,9 @@ bool have_same_keys(table_descriptor const& table, index_descriptor const& index
                is_same_text(a.expression, b.expression);
     };
     return (index.method == engine::hash) == (other.method == engine::hash) &&
-           index.search_method == other.search_method && index.absent_method == other.absent_method &&
-           std::ranges::equal(index.keys, other.keys, is_same_key) && is_same_text(index.predicate, other.predicate);
+           index.is_columnar() == other.is_columnar() && index.search_method == other.search_method &&
+           index.absent_method == other.absent_method && std::ranges::equal(index.keys, other.keys, is_same_key) &&
+           is_same_text(index.predicate, other.predicate);
 }
 
 }  // namespace phantomdb::schema

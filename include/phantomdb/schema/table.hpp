@@ -237,6 +237,10 @@ struct including {
 template <fixed_string Name, auto... Members>
 struct hash_index : kept_by<engine::hash, index<Name, Members...>> {};
 
+/// Option of a table: a copy of these members that is stored by column. Full scans that read no others use it.
+template <fixed_string Name, auto... Members>
+struct columnar_index : kept_by<engine::columnar, index<Name, Members...>> {};
+
 namespace detail {
 
 template <class Wanted, class Option>

@@ -22,8 +22,10 @@ constexpr wording wrong_engine(table_shape const& table, key_shape const& key) {
         return wording("phantomdb: the primary key of table `", table.name,
                        "` is the table itself; set its engine as an option of the table");
     }
-    if (key.method == schema::engine::columnar)
-        return wording("phantomdb: engine `columnar` is for tables, not for the indexes of table `", table.name, "`");
+    if (key.is_columnar() && (key.unique || key.is_partial() || !key.included.empty() || !key.path.empty())) {
+        return wording("phantomdb: a columnar index of table `", table.name,
+                       "` can only list members; it cannot be unique or partial");
+    }
     if (!key.is_hashed()) return {};
     if (key.unique) {
         return wording("phantomdb: a unique key of table `", table.name,
@@ -78,7 +80,8 @@ constexpr wording problem_of_table(table_shape const& table, bool owns_all_membe
         if (key.primary && i > 0) return wording("phantomdb: table `", name, "` has two primary keys");
         for (std::int16_t column : key.columns) {
             type_id const type = members[column].type.id;
-            if (type == array_of(type_id::point) || (!key.is_search() && type == type_id::point)) {
+            if (!key.is_columnar() &&
+                (type == array_of(type_id::point) || (!key.is_search() && type == type_id::point))) {
                 return wording("phantomdb: points have no order, so `", members[column].name, "` of table `", name,
                                "` needs a point_index");
             }

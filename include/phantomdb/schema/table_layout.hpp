@@ -97,7 +97,7 @@ datum value_of_label(enum_type const& type, std::string_view label);
 datum label_of_value(enum_type const& type, datum value);
 
 /// Selects the code that writes and reads an index. All but `ordered` have an `exec::index_method`.
-enum class index_kind : std::uint8_t { ordered, paths, search };
+enum class index_kind : std::uint8_t { ordered, paths, search, columnar };
 
 /// Immutable once made; read from any thread. Making one is O(columns): keep it for as long as the descriptor is current.
 struct table_layout {
@@ -114,7 +114,15 @@ struct table_layout {
         std::vector<key_path> paths{};  ///< by part; empty unless it is a path index
         std::vector<std::int16_t> stored_columns{};
         codec::row_layout stored_rows{};
+        /// The entries of a columnar index are the rows of this table, which has its ID and a column for each part.
+        std::shared_ptr<table_layout const> columnar_copy{};
 
+        /// Returns the number of the part that holds a column of the table, or the number of parts if there is none.
+        std::size_t position_of(std::size_t column) const {
+            std::size_t position = 0;
+            while (position < parts.size() && static_cast<std::size_t>(parts[position].column) != column) ++position;
+            return position;
+        }
         bool stores_columns() const { return !stored_columns.empty(); }
         bool has_method() const { return kind != index_kind::ordered; }
         bool is_plain() const { return !partial && !computed; }

@@ -6,6 +6,20 @@
 
 namespace phantomdb::schema {
 
+namespace {
+
+std::shared_ptr<table_layout const> layout_of_copy(table_descriptor const& table, index_descriptor const& index) {
+    auto copy = std::make_shared<table_descriptor>();
+    copy->id = index.id;
+    copy->name = index.name;
+    copy->method = engine::columnar;
+    for (index_key const& key : index.keys)
+        copy->columns.push_back(table.columns[static_cast<std::size_t>(key.column)]);
+    return std::make_shared<table_layout const>(std::move(copy));
+}
+
+}  // namespace
+
 table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : table(std::move(described)) {
     std::vector<type_id> types;
     for (auto const& column : table->columns) types.push_back(column.type.id);
@@ -17,12 +31,14 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
     }
     for (auto const& one : table->indexes) {
         std::vector<key_path> paths = paths_of(one);
-        index_kind const kind = one.is_search() ? index_kind::search
-                                : paths.empty() ? index_kind::ordered
-                                                : index_kind::paths;
+        index_kind const kind = one.is_search()     ? index_kind::search
+                                : one.is_columnar() ? index_kind::columnar
+                                : paths.empty()     ? index_kind::ordered
+                                                    : index_kind::paths;
         indexes.push_back({one.id, key_parts(*table, one), one.unique && !one.deferrable, one.primary,
                            one.method == engine::hash, one.is_partial(), one.is_computed(), one.nulls_not_distinct,
                            one.deferrable || one.is_exclusion(), kind, std::move(paths)});
+        if (one.is_columnar()) indexes.back().columnar_copy = layout_of_copy(*table, one);
         if (one.stored_columns.empty()) continue;
         types.clear();
         for (std::int16_t const column : one.stored_columns)

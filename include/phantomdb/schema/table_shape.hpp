@@ -39,6 +39,7 @@ struct key_shape {
         return search == search_kind::bm25 ? "bm25" : search >= search_kind::range ? "gist" : "gin";
     }
     constexpr bool is_partial() const { return !predicate.empty(); }
+    constexpr bool is_columnar() const { return method == schema::engine::columnar; }
     constexpr bool is_hashed() const { return method == schema::engine::hash; }
 };
 

@@ -1,6 +1,7 @@
 /// @file Defines `instance::shared_state`: what the sessions of a data directory share. Private to the library.
 #pragma once
 
+#include <phantomdb/env/worker_pool.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
@@ -97,6 +98,7 @@ struct instance::shared_state {
     exec::row_numbers& numbers;
     exec::sequence_states& sequences;
     exec::reservation_ledger reservations;
+    env::worker_pool workers;
     statement_timer timer;
     usage_statistics usage;
     table_statistics statistics;

@@ -147,10 +147,10 @@ public:
     /// Every table and index must be kept by the engine that the catalog asks for.
     void check_engine_records() {
         std::map<schema::object_id, codec::engine> asked;
-        std::set<schema::object_id> lacking_shapes;
+        std::map<schema::object_id, std::string> shapes;
         for (auto const& [id, table] : catalog_.tables()) {
             if (id >= schema::first_user_id) asked.merge(schema::engines_of(*table));
-            if (table->method == schema::engine::columnar) lacking_shapes.insert(id);
+            shapes.merge(schema::column_shapes_of(table.get()));
         }
         guarded("engine records", [&] {
             auto const unfinished = unfinished_indexes(view_);
@@ -160,9 +160,8 @@ public:
             while (scan.next(record)) {
                 if (record.key == codec::split_rows_key) continue;
                 if (auto const table = codec::table_of_shape_record(record.key)) {
-                    lacking_shapes.erase(*table);
-                    if (!unfinished.contains(*table) &&
-                        schema::column_shape_of(catalog_.table(*table).get()) != record.value)
+                    auto const wanted = shapes.extract(*table);
+                    if (!unfinished.contains(*table) && (wanted.empty() || wanted.mapped() != record.value))
                         found("the column shape of object " + std::to_string(*table) + " does not match the catalog");
                     continue;
                 }
@@ -185,8 +184,8 @@ public:
                 }
                 asked.erase(wanted);
             }
-            for (schema::object_id const id : lacking_shapes)
-                found("columnar table " + std::to_string(id) + " has no column shape");
+            for (auto const& [id, shape] : shapes)
+                found("columnar object " + std::to_string(id) + " has no column shape");
             for (auto const& [id, kept_by] : asked) {
                 if (kept_by == codec::engine::btree) continue;
                 found("object " + std::to_string(id) + " has no record, the catalog asks for " +

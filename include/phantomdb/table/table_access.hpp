@@ -237,6 +237,12 @@ public:
         return follow(view, span, sink);
     }
 
+    /// Does the same for a range of the table's own keys, which must not be `exact`.
+    template <class View, class Sink>
+    flow_signal read_span(View const& view, key_span const& span, Sink&& sink) {
+        return walk(view, span, sink);
+    }
+
 private:
     template <class View>
     flow_signal read_by_method(View const& view, scan_bounds const& bounds, stored_row_sink sink) {

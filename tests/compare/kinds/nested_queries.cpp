@@ -163,6 +163,7 @@ void choose_rewrites(round& r) {
         if (skips) skipped += (skipped.empty() ? "" : ", ") + std::string(name);
     }
     r.say_aside(only_phantomd("set phantomdb.skip_rewrites = '" + skipped + "'"));
+    r.say_aside(only_phantomd(r.random.one_in(2) ? "set force_parallel_mode = on" : "reset force_parallel_mode"));
 }
 
 void select_nested(round& r) {
@@ -174,8 +175,11 @@ void select_nested(round& r) {
         r.say_aside("insert into " + name + " select i, nullif(i * 7 % " + values + ", 5), nullif(i * i % " + values +
                     ", 0) from generate_series(1, " + std::to_string(rows) + ") i");
         r.say_aside("create index on " + name + r.random.pick({" (a)", " (a, b)", " (b desc)", " (b nulls first)"}));
+        if (r.random.one_in(4)) r.say_aside(only_phantomd("alter table " + name + " set access method columnar"));
+        else if (r.random.one_in(3)) r.say_aside(only_phantomd("create index on " + name + " using columnar (b, a)"));
         r.say_aside("analyze " + name);
     }
+    r.say_aside(only_phantomd("checkpoint"));  // It writes the column groups.
     for (int i = 0; i < 30; ++i) {
         if (i % 10 == 0) choose_rewrites(r);
         nested_writer writer(r.random);

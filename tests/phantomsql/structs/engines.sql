@@ -5,6 +5,7 @@ create index by_mixed on people (phantom.path(doc, 'mixed'));
 create index stay_score on stay using bm25 (remark) with (text_config = 'english');
 create table visits (region text, id int, n int, primary key (region, id, n)) with (shard_by = 'region, id', place = 'by region');
 create table measurements (id int primary key, value float8) using columnar;
+create index visit_columns on visits using columnar (n, region);
 
 set phantomdb.row_order = insertion;
 create table events (id int primary key, at int, kind int) using lsm;

@@ -1,6 +1,7 @@
 /// @file Defines the members of `executable`.
 #pragma once
 
+#include <phantomdb/exec/parallel/pipelines.hpp>
 #include <phantomdb/exec/spread/fragment_choice.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
@@ -17,6 +18,22 @@ struct executable::content {
         }
 
         std::vector<plan::fragment> fragments;
+        plan_compiler compiler;
+        compiled root;
+    };
+
+    /// The same plan, with pipelines that can run on several threads.
+    struct parallel_plan {
+        parallel_plan(content const& plain, bool forces_workers)
+            : is_forced(forces_workers),
+              pipelines(find_pipelines(plain.query, plain.plan, plain.tables, is_forced)),
+              compiler(plain.query, plain.plan, plain.tables) {
+            compiler.parallelize(pipelines, is_forced);
+            if (!pipelines.empty()) root = plain.compile_with(compiler);
+        }
+
+        bool is_forced;
+        std::vector<plan::pipeline> pipelines;
         plan_compiler compiler;
         compiled root;
     };
@@ -46,6 +63,20 @@ struct executable::content {
         return spread->root;
     }
 
+    compiled& parallel_root(statement_state& statement) {
+        if (!parallel || parallel->is_forced != statement.forces_workers)
+            parallel = std::make_unique<parallel_plan>(*this, statement.forces_workers);
+        if (parallel->pipelines.empty()) return root;
+        statement.outer.assign(std::max(statement.outer.size(), parallel->compiler.outer_slots()), {});
+        return parallel->root;
+    }
+
+    compiled& root_for(statement_state& statement) {
+        if (statement.observer != nullptr) return root;
+        if (statement.holders != nullptr) return spread_root(statement);
+        return statement.workers.pool != nullptr ? parallel_root(statement) : root;
+    }
+
     query::query_view query;
     plan::plan_view plan;
     std::vector<table_binding> tables;
@@ -54,6 +85,7 @@ struct executable::content {
     compiled root;
     std::vector<constant_part> constants;
     std::unique_ptr<spread_plan> spread;
+    std::unique_ptr<parallel_plan> parallel;
     arena memory;
     std::uint64_t executions = 0;
 };
@@ -83,8 +115,7 @@ std::uint64_t executable::run(statement_state& statement, call_context const& ca
     content_->memory.reset();
     dynamic_context context{statement, call.with_memory(content_->memory)};
     for (constant_part& part : content_->constants) part.compute(context);
-    bool const spreads = statement.holders != nullptr && statement.observer == nullptr;
-    (spreads ? content_->spread_root(statement) : content_->root).run.run(context, sink);
+    content_->root_for(statement).run.run(context, sink);
     return statement.changed_rows;
 }
 

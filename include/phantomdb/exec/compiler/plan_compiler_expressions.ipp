@@ -310,9 +310,24 @@ chunk_aggregate plan_compiler::aggregate_call(node number, output_layout const& 
     query::expression const& e = q_.expressions[static_cast<std::size_t>(number)];
     chunk_aggregate made;
     made.kernel = &aggregate_kernel_of(e.aggregate);
-    made.arguments = row_of(q_.list(e.arguments), in);
-    made.argument_types = types_of(q_.list(e.arguments));
+    std::span<node const> arguments = q_.list(e.arguments);
+    made.argument_types = types_of(arguments);
     if (e.filter != none) made.filter = condition(std::span<node const>(&e.filter, 1), in);
+    // A strict aggregate of `CASE WHEN test THEN value END` is that of the value, with the test as its FILTER.
+    if (e.filter == none && arguments.size() == 1 && plan::is_mergeable(e) && signature_of(e.aggregate).is_strict() &&
+        !pacing_.has_side_effects()) {
+        query::expression const& choice = q_.expressions[arguments[0]];
+        std::span<node const> const parts = q_.list(choice.arguments);
+        if (choice.kind == query::expression_kind::case_when && !choice.flag && parts.size() == 3 &&
+            q_.expressions[parts[2]].kind == query::expression_kind::literal && is_null(parts[2])) {
+            made.filter = condition(parts.first(1), in);
+            arguments = parts.subspan(1, 1);
+        }
+    }
+    // What is computed for some rows only cannot be shared with other calls.
+    repeated_expressions* const repeated = std::exchange(repeated_, made.filter.empty() ? repeated_ : nullptr);
+    made.arguments = row_of(arguments, in);
+    repeated_ = repeated;
     made.distinct = e.flag;
     if (e.order.count != 0) made.order = order(q_.keys(e.order), in);
     made.result = e.type;

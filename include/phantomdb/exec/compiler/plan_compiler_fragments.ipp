@@ -41,21 +41,26 @@ compiled plan_compiler::scan_of_piece(node number, dynamic_bounds bounds) {
 
 bool plan_compiler::is_cut(node scan) const { return std::ranges::count(inside_->fragment.cut_scans, scan) != 0; }
 
+chunk_aggregates plan_compiler::partial_calls(query::relation const& aggregation, output_layout const& in,
+                                              output_layout& out) {
+    chunk_aggregates states = aggregate_calls(aggregation, in);
+    auto const calls = q_.list(aggregation.aggregates);
+    for (std::size_t i = 0; i < calls.size(); ++i) {
+        if (auto const* const halves = halves_of(q_.expressions[calls[i]].aggregate)) {
+            states.calls[i].kernel = &halves->partial;
+            out.types[states.key_types.size() + i] = {type_id::bytea};
+        }
+    }
+    return states;
+}
+
 compiled plan_compiler::partly_aggregated(node number) {
     plan::plan_node const& p = plan_.nodes[number];
     query::relation const& r = q_.relations[p.relation];
     reading const own(*this, p);
     compiled child = compile(p.left);
     output_layout layout = columns_of_source(r.source);
-    counted_aggregates states{aggregate_calls(r, child.layout), &inside_->piece->groups};
-    std::size_t column = states.recipe.key_types.size();
-    for (node const call : q_.list(r.aggregates)) {
-        if (auto const* const halves = halves_of(q_.expressions[call].aggregate)) {
-            states.recipe.calls[column - states.recipe.key_types.size()].kernel = &halves->partial;
-            layout.types[column] = {type_id::bytea};
-        }
-        ++column;
-    }
+    counted_aggregates states{partial_calls(r, child.layout, layout), &inside_->piece->groups};
     auto group_keys = keys(q_.list(r.expressions), child.layout);
     using operation = hash_aggregate<any_operator, chunk_flow::key_reader, counted_aggregates, chunk_flow::emitters>;
     return {detail::erased<operation>(none, std::move(child.run), std::move(group_keys), std::move(states),

@@ -4,6 +4,7 @@
 #include <phantomdb/exec/compiler/row_demand.hpp>
 #include <phantomdb/exec/operators/lookup_join.hpp>
 #include <phantomdb/exec/operators/loop_join.hpp>
+#include <phantomdb/exec/parallel/parallel_pipeline.hpp>
 #include <phantomdb/exec/vector/join/chunk_hash_join.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/apply_join.hpp>
@@ -213,7 +214,9 @@ compiled plan_compiler::joined(node number) {
         }
         left = compile(p.left);
         bool const may_stop_right = is_apply && (above_.limited || detail::passes_left_units(p));
-        if (!is_lookup) {
+        if (!is_lookup && pipeline_copy_ != nullptr) {
+            right.layout = pipeline_->joins.at(number).right;
+        } else if (!is_lookup) {
             right = compile(p.right, {.limited = may_stop_right,
                                       .repeated = above_.repeated || is_apply,
                                       .reruns = above_.reruns || (is_apply && plan_.nodes[p.left].kind !=
@@ -293,8 +296,12 @@ compiled plan_compiler::paired(node number, compiled left, compiled right) {
         }
         overflow.left.keys = left_keys.reader.types();
         overflow.right.keys = right_keys.types();
+        shared_join_side* shared = nullptr;
+        if (pipeline_copy_ != nullptr) shared = &pipeline_->joins.at(number).side;
+        else if (is_in_pipeline(number)) shared = &(pipeline_->joins[number] = {right.layout}).side;
         return {detail::erased<chunk_hash_join>(number, std::move(left.run), std::move(right.run), std::move(left_keys),
-                                                std::move(right_keys), std::move(pairs), std::move(overflow)),
+                                                std::move(right_keys), std::move(pairs), std::move(overflow), shared,
+                                                pipeline_copy_ != nullptr),
                 out};
     }
     if (p.kind == operator_kind::apply_join) {

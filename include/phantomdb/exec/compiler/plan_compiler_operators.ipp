@@ -29,10 +29,9 @@ plan_compiler::plan_compiler(query::query_view query, plan::plan_view plan, std:
     : q_(query), plan_(plan), tables_(tables), needed_(query.sources.size()) {
     find_needed_columns();
     trims_columns_ = std::ranges::count(q_.relations, query::relation_kind::join, &query::relation::kind) != 0;
-    expects_dictionaries_ =
-        trims_columns_ || std::ranges::any_of(tables_, [](table_binding const& table) {
-            return table.layout != nullptr && table.layout->table->method == schema::engine::columnar;
-        });
+    expects_dictionaries_ = trims_columns_ || std::ranges::any_of(tables_, [](table_binding const& table) {
+                                return table.layout != nullptr && table.layout->table->has_column_groups();
+                            });
 }
 
 void plan_compiler::find_needed_columns() {
@@ -79,10 +78,22 @@ stored_chunks plan_compiler::chunks_of(output_layout const& layout, node) const 
     return stored_chunks(std::move(ordinals), layout.types);
 }
 
+stored_chunks plan_compiler::scanned_chunks(plan::plan_node const& p, output_layout const& layout) const {
+    query::relation const& r = q_.relations[p.relation];
+    if (!p.reads_columns()) return chunks_of(layout, r.source);
+    std::vector<std::size_t> ordinals;
+    for (auto const& c : layout.columns)
+        ordinals.push_back(tables_[r.table].layout->indexes[p.index].position_of(static_cast<std::size_t>(c.second)));
+    return {std::move(ordinals), layout.types};
+}
+
+bool plan_compiler::needs_key_order(node scan) const { return demand_on(q_, plan_, scan) != row_demand::any_order; }
+
 table_reader plan_compiler::reader_of(plan::plan_node const& p) const {
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
-    table_reader reader(*tables_[static_cast<std::size_t>(r.table)].layout, p.access, p.index, p.reverse,
-                        p.skips_nulls);
+    schema::table_layout const& table = *tables_[static_cast<std::size_t>(r.table)].layout;
+    if (p.reads_columns()) return {*table.indexes[p.index].columnar_copy, plan::access::full, none, false};
+    table_reader reader(table, p.access, p.index, p.reverse, p.skips_nulls);
     reader.read_only(values_wanted_from(q_, r.source, reader.layout()));
     if (p.is_index_only && !plan::is_search(p.access)) reader.read_from_entries(plan_.list(p.read_columns));
     return reader;
@@ -163,6 +174,18 @@ compiled plan_compiler::filtered_by(compiled child, std::span<node const> conjun
     return {detail::erased<made>(number, std::move(child.run), std::move(predicate)), child.layout};
 }
 
+dynamic_bounds plan_compiler::scan_bounds_of(plan::plan_node const& p) {
+    table_binding const& binding = tables_[q_.relations[p.relation].table];
+    dynamic_bounds bounds = binding.produce ? dynamic_bounds() : bounds_of(p, {});
+    bool const bounded = binding.produce || binding.partitions || p.any_of != none || bounds.equal.size() != 0 ||
+                         bounds.lower || bounds.upper;
+    for (node c : plan_.list(p.filter)) {
+        bool const is_guard = plan::uses(q_, c).within({}) && !plan::is_volatile(q_, c) && !plan::has_subquery(q_, c);
+        if (bounded && is_guard) bounds.guards.push_back(row_of(std::span<node const>(&c, 1), {}));
+    }
+    return bounds;
+}
+
 compiled plan_compiler::scan(node number) {
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
@@ -177,14 +200,8 @@ compiled plan_compiler::scan(node number) {
         made.run = detail::erased<produced_rows>(number, &binding, std::move(ordinals), layout.types, std::move(all));
     } else {
         using operation = table_scan<table_reader, dynamic_bounds, stored_chunks>;
-        dynamic_bounds bounds = binding.produce ? dynamic_bounds() : bounds_of(p, {});
-        bool const bounded = binding.produce || binding.partitions || p.any_of != none || bounds.equal.size() != 0 ||
-                             bounds.lower || bounds.upper;
-        for (node c : plan_.list(p.filter)) {
-            bool const is_guard =
-                plan::uses(q_, c).within({}) && !plan::is_volatile(q_, c) && !plan::has_subquery(q_, c);
-            if (bounded && is_guard) bounds.guards.push_back(row_of(std::span<node const>(&c, 1), {}));
-        }
+        dynamic_bounds bounds = scan_bounds_of(p);
+        bool const drives = is_in_pipeline(number);
         if (binding.produce) {
             made.run = detail::erased<keyed_system_scan>(number, lookup_of_system_table(p, {}, layout),
                                                          std::move(bounds), layout.types);
@@ -194,11 +211,14 @@ compiled plan_compiler::scan(node number) {
             made.run = any_operator(std::move(partitions), number);
         } else if (inside_ != nullptr && is_cut(number)) {
             made = scan_of_piece(number, std::move(bounds));
-        } else if (p.any_of == none && binding.layout->table->method == schema::engine::columnar && !p.reverse &&
-                   !plan::uses_method(p.access) && (p.index == none || binding.layout->indexes[p.index].primary)) {
-            std::unique_ptr<columnar_scan> columns(new columnar_scan{
-                reader_of(p), std::move(bounds), chunks_of(layout, r.source), p.access == plan::access::full,
-                demand_on(q_, plan_, number) != row_demand::any_order});
+        } else if (drives && pipeline_copy_ != nullptr) {
+            made = scan_of_morsel(number);
+        } else if (p.reads_columns() ||
+                   (p.any_of == none && binding.layout->table->method == schema::engine::columnar && !p.reverse &&
+                    !plan::uses_method(p.access) && (p.index == none || binding.layout->indexes[p.index].primary))) {
+            std::unique_ptr<columnar_scan> columns(
+                new columnar_scan{reader_of(p), std::move(bounds), scanned_chunks(p, layout),
+                                  p.access == plan::access::full, needs_key_order(number)});
             made.scan = &columns->rows;
             made.has_stored_vectors = true;
             made.run = any_operator(std::move(columns), number);
@@ -212,6 +232,7 @@ compiled plan_compiler::scan(node number) {
             made.run = detail::erased<listed_scan>(number, std::move(one),
                                                    value_list(row_of(list.values, {}), list.in_array, column));
         }
+        if (drives && pipeline_copy_ == nullptr) made = as_driver(number, std::move(made));
     }
     return filtered(std::move(made), p.filter, number);
 }
@@ -221,6 +242,8 @@ bool plan_compiler::may_stop_early(node number) const {
 }
 
 compiled plan_compiler::input_of(node number) {
+    if (auto const* const parallel = pipeline_at(number, plan::pipeline::kind::first_rows))
+        return in_parallel(*parallel);
     plan::fragment const* const fragment = fragment_at(number);
     return fragment != nullptr ? gathered(*fragment) : compile(plan_.nodes[static_cast<std::size_t>(number)].left);
 }
@@ -234,6 +257,8 @@ chunk_flow::order_reader plan_compiler::presorted_keys(plan::plan_node const& p,
 
 compiled plan_compiler::aggregated(node number) {
     if (plan::fragment const* const fragment = fragment_at(number)) return merged(number, gathered(*fragment));
+    if (auto const* const parallel = pipeline_at(number, plan::pipeline::kind::partial_groups))
+        return merged(number, in_parallel(*parallel));
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     auto const& r = q_.relations[static_cast<std::size_t>(p.relation)];
     compiled child = compile(p.left);
@@ -425,6 +450,7 @@ compiled plan_compiler::of_its_kind(node number) {
     plan::plan_node const& p = plan_.nodes[static_cast<std::size_t>(number)];
     if (auto const* const fragment = fragment_at(number); fragment && fragment->form == plan::fragment::kind::rows)
         return gathered(*fragment);
+    if (auto const* const parallel = pipeline_at(number, plan::pipeline::kind::rows)) return in_parallel(*parallel);
     reading const own(*this, p);
     switch (p.kind) {
         case operator_kind::table_scan: return scan(number);

@@ -55,6 +55,8 @@ struct hash_join {
         });
         chains.settle();
         if constexpr (requires { groups.settle(); }) groups.settle();
+        if constexpr (requires { LeftKeys::filter(left, groups, true); })
+            LeftKeys::filter(left, groups, !kept.beyond().is_active());
 
         auto pairs = joiner.make();
         if constexpr (requires { pairs.needs_right(); }) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/typed/rows.hpp>
+#include <phantomdb/exec/typed/vector_cells.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 
 #include <array>
@@ -87,14 +88,22 @@ struct narrowing {
     static Row narrowed(Row const& row) {
         return row;
     }
+    template <node S, class Cells>
+    static auto copy_of(Cells const& all) {
+        constexpr std::uint64_t mask = read_columns<Scope>[S];
+        return [&]<std::size_t... I>(std::index_sequence<I...>) {
+            using cells = masked_cells<mask, decltype(all.template get<nth_column(mask, I)>())...>;
+            return source_row<S, cells>{cells{{all.template get<nth_column(mask, I)>()...}}};
+        }(std::make_index_sequence<std::popcount(mask)>{});
+    }
     template <node S>
         requires(!is_changed<Scope, S> && Scope::query.sources[S].columns.count <= 64)
     static auto narrowed(source_row<S, stored_cells<Scope, S>> const& row) {
-        constexpr std::uint64_t mask = read_columns<Scope>[S];
-        return [&]<std::size_t... I>(std::index_sequence<I...>) {
-            using cells = masked_cells<mask, decltype(row.cells.template get<nth_column(mask, I)>())...>;
-            return source_row<S, cells>{cells{{row.cells.template get<nth_column(mask, I)>()...}}};
-        }(std::make_index_sequence<std::popcount(mask)>{});
+        return copy_of<S>(row.cells);
+    }
+    template <node S, std::uint64_t Mask>
+    static auto narrowed(source_row<S, vector_cells<Scope, S, Mask>> const& row) {
+        return copy_of<S>(row.cells);
     }
     template <class Left, class Right>
     static auto narrowed(joined_row<Left, Right> const& row) {

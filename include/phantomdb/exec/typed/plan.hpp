@@ -16,10 +16,12 @@
 #include <phantomdb/exec/operators/table_scan.hpp>
 #include <phantomdb/exec/typed/aggregates.hpp>
 #include <phantomdb/exec/typed/change.hpp>
+#include <phantomdb/exec/typed/column_scan.hpp>
 #include <phantomdb/exec/typed/derived_tables.hpp>
 #include <phantomdb/exec/typed/distinct.hpp>
 #include <phantomdb/exec/typed/expression.hpp>
 #include <phantomdb/exec/typed/flagging_joiner.hpp>
+#include <phantomdb/exec/typed/key_filters.hpp>
 #include <phantomdb/exec/typed/key_reader.hpp>
 #include <phantomdb/exec/typed/narrowing.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
@@ -98,7 +100,7 @@ struct typed_bound {
 template <class Scope, node N>
 [[gnu::always_inline]] inline typename Scope::tables::reader make_reader(schema::table_layout const& layout) {
     constexpr auto const& p = plan_at<Scope, N>;
-    if constexpr (p.is_index_only && can_narrow<Scope, N>)
+    if constexpr (p.is_index_only && !p.reads_columns() && can_narrow<Scope, N>)
         return {layout, p.access, p.index, p.reverse, Scope::plan.view().list(p.read_columns)};
     else return {layout, p.access, p.index, p.reverse, wanted_by<Scope, N>};
 }
@@ -126,7 +128,8 @@ template <class Scope, node N>
 inline constexpr bool masks_its_scan = [] {
     constexpr auto const& p = plan_at<Scope, N>;
     constexpr auto const& child = plan_at<Scope, p.left>;
-    if constexpr (child.kind != plan::operator_kind::table_scan || child.filter.count == 0) return false;
+    if constexpr (child.kind != plan::operator_kind::table_scan || (child.filter.count == 0 && !child.reads_columns()))
+        return false;
     else if constexpr (relation_at<Scope, p.relation>.expressions.count != 0) return false;
     else return masks_all<Scope, p.relation>;
 }();
@@ -159,8 +162,10 @@ auto make_join(Context& context) {
             []<node... E>() { return typed_key_reader<Scope, Context, right_row, E...>{}; });
         using probe_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
         // A scan tests for cancellation once per batch. Other inputs can produce any number of rows without a test.
-        using left_reader = std::conditional_t<plan_at<Scope, p.left>.kind == plan::operator_kind::table_scan,
-                                               probe_reader, cancellable_key_reader<probe_reader>>;
+        using checked_reader = std::conditional_t<plan_at<Scope, p.left>.kind == plan::operator_kind::table_scan,
+                                                  probe_reader, cancellable_key_reader<probe_reader>>;
+        using left_reader = std::conditional_t<place_of_key_filter<Scope, N>().exists(),
+                                               filtering_key_reader<Scope, N, checked_reader>, checked_reader>;
         using right_reader = build_key_reader<join_key_reader<decltype(right_keys), decltype(left_keys)>>;
         return hash_join<left, right, left_reader, right_reader, rows, pairs,
                          typename indexed_partners<right_row>::recipe>{
@@ -169,12 +174,19 @@ auto make_join(Context& context) {
 }
 
 /// Builds the operator of plan node N, each below in its place: nothing is moved, so the compiler makes no constructors for that.
-template <class Scope, node N, class Context>
+/// With `IsBare`, rows that refer to vectors are passed on as they are.
+template <class Scope, node N, bool IsBare, class Context>
 auto make_operator(Context& context) {
     using plan::operator_kind;
     constexpr auto const& p = plan_at<Scope, N>;
-    if constexpr (p.kind == operator_kind::table_scan) {
-        if constexpr (p.filter.count == 0) {
+    if constexpr (!IsBare && must_copy_vector_rows<Scope, N>()) {
+        using bare = decltype(make_operator<Scope, N, true>(context));
+        return narrowing<Scope, bare>{make_operator<Scope, N, true>(context)};
+    } else if constexpr (p.kind == operator_kind::table_scan) {
+        if constexpr (is_column_scan<Scope, N>()) {
+            return column_scan<Scope, N>{
+                context.layouts[static_cast<std::size_t>(relation_at<Scope, p.relation>.table)]};
+        } else if constexpr (p.filter.count == 0) {
             return make_source<Scope, N>(context);
         } else {
             using source = decltype(make_source<Scope, N>(context));
@@ -204,13 +216,17 @@ auto make_operator(Context& context) {
     } else if constexpr (p.kind == operator_kind::aggregate) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         constexpr bool masks = masks_its_scan<Scope, N>;
+        // A scan of columns keeps its filter. The aggregate then has an empty mask, and still keeps its sums in registers.
+        constexpr bool takes_filter = masks && !is_column_scan<Scope, p.left>();
         auto const below = [&] {
-            if constexpr (masks) return make_source<Scope, p.left>(context);
+            if constexpr (takes_filter) return make_source<Scope, p.left>(context);
             else return make_operator<Scope, p.left>(context);
         };
         using child = decltype(below());
         using row = typename child::flow::row;
-        using mask = std::conditional_t<masks, typed_condition<Scope, plan_at<Scope, p.left>.filter>, void>;
+        using mask =
+            std::conditional_t<masks, typed_condition<Scope, takes_filter ? plan_at<Scope, p.left>.filter : slice{}>,
+                               void>;
         auto keys = with_nodes<Scope::query.lists, r.expressions>([]<node... E>() {
             if constexpr (sizeof...(E) == 0) return no_keys<Context, row>{};
             else return typed_key_reader<Scope, Context, row, E...>{};

@@ -103,13 +103,16 @@ std::uint64_t hash_value(T const& v) {
     else if constexpr (std::is_integral_v<T>) return hash_of(static_cast<std::uint64_t>(v));
     else if constexpr (std::is_same_v<T, interval>) return hash_of(type_id::interval, datum{v});
     else if constexpr (std::is_same_v<T, numeric>) return hash_of(type_id::numeric, datum{v});
+    else if constexpr (std::is_same_v<T, std::string_view>)  // Many keys are flags of one letter.
+        return v.size() == 1 ? static_cast<unsigned char>(v.front()) : hash_of(v);
     else return hash_of(v);
 }
 template <type_id Type, class T>
 bool equal_values(T const& a, T const& b) {
     if constexpr (has_several_spellings(Type)) return equals(Type, datum{a}, datum{b});
-    else if constexpr (std::is_integral_v<T> || std::is_same_v<T, std::string_view> || std::is_same_v<T, uuid>)
-        return a == b;
+    else if constexpr (std::is_same_v<T, std::string_view>)
+        return a.size() == 1 && b.size() == 1 ? a.front() == b.front() : a == b;
+    else if constexpr (std::is_integral_v<T> || std::is_same_v<T, uuid>) return a == b;
     else if constexpr (std::is_same_v<T, double>) return compare(a, b) == 0;
     else if constexpr (std::is_same_v<T, interval>) return equals(type_id::interval, datum{a}, datum{b});
     else return equals(type_id::numeric, datum{a}, datum{b});

@@ -17,7 +17,7 @@ namespace detail {
 
 /// Defined in exec/typed/plan.hpp. It is always called without its namespace, because exec/typed/watched.hpp adds an
 /// overload that is found through the context.
-template <class Scope, node N, class Context>
+template <class Scope, node N, bool IsBare = false, class Context>
 auto make_operator(Context& context);
 
 /// The operator of plan node N.

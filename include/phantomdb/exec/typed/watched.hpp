@@ -192,7 +192,7 @@ struct typed_lookup<watched_scope<Scope>, N> {
 
 }  // namespace detail
 
-template <class Scope, node N, class Context>
+template <class Scope, node N, bool IsBare = false, class Context>
     requires detail::is_watched<Scope>
 auto make_operator(Context& context) {
     constexpr auto const& p = detail::plan_at<Scope, N>;

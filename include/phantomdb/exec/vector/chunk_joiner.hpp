@@ -14,6 +14,7 @@
 #include <phantomdb/query/ir.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <vector>
 
@@ -37,10 +38,13 @@ struct stored_partner {};
 /// not mirrored pass on the left units as they are.
 class chunk_joiner {
 public:
-    /// With a `store`, which is borrowed, each candidate is a `stored_partner`.
-    explicit chunk_joiner(join_recipe& recipe, column_store const* store = nullptr)
+    /// With a `store`, which is borrowed, each candidate is a `stored_partner`. The joiners of several threads mark its
+    /// matched rows in `shared_marks`.
+    explicit chunk_joiner(join_recipe& recipe, column_store const* store = nullptr,
+                          std::span<std::atomic<bool>> shared_marks = {})
         : recipe_(recipe),
           store_(store),
+          shared_marks_(shared_marks),
           left_width_(recipe.left_columns.size()),
           tests_(recipe.kind == query::join_kind::semi || recipe.kind == query::join_kind::anti),
           pads_(recipe.kind != query::join_kind::inner && !tests_ && !recipe.mirrored),
@@ -168,10 +172,14 @@ private:
         }
     }
 
-    bool is_marked(std::size_t right) const { return right < right_matched_.size() && right_matched_[right]; }
+    bool is_marked(std::size_t right) const {
+        if (!shared_marks_.empty()) return shared_marks_[right].load(std::memory_order_relaxed);
+        return right < right_matched_.size() && right_matched_[right];
+    }
     /// Returns false if it was marked already.
     bool mark_right(std::size_t right) {
         if (is_marked(right)) return false;
+        if (!shared_marks_.empty()) return !shared_marks_[right].exchange(true, std::memory_order_relaxed);
         if (right >= right_matched_.size()) right_matched_.resize(2 * right + 1);
         return right_matched_[right] = true;
     }
@@ -249,6 +257,7 @@ private:
 
     join_recipe& recipe_;
     column_store const* store_;
+    std::span<std::atomic<bool>> shared_marks_;
     std::size_t left_width_;
     bool tests_, pads_, marks_right_;
     bool is_in_place_ = false;

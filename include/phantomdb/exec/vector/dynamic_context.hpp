@@ -1,6 +1,7 @@
 /// @file Defines `dynamic_context`: what operators and expressions of a run-time plan share while a statement runs.
 #pragma once
 
+#include <phantomdb/env/worker_pool.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/exec/vector/operator_clock.hpp>
 #include <phantomdb/exec/vector/operator_observer.hpp>
@@ -41,6 +42,7 @@ struct operator_counters {
     std::int64_t startup_nanoseconds = 0;  ///< of these, before the first row
     /// Of the root of a fragment (exec/spread/gather.hpp): shards whose rows were computed on this node and on others, and what those sent.
     std::uint64_t shards_here = 0, shards_there = 0, answers = 0, rows_received = 0;
+    std::uint32_t workers = 0;  ///< The root of a pipeline had so many in its last parallel run.
     std::uint8_t phase = idle;
 
     /// A plain store on every processor; no instruction that locks.
@@ -80,6 +82,8 @@ struct statement_state {
     std::vector<std::uint64_t> outer_versions{};         ///< It counts the rows that each slot of `outer` has held.
     /// Expressions outlive a run in the statement cache, so the statement owns their rows and spill files.
     std::vector<std::shared_ptr<void>> subquery_results{};
+    env::worker_quota workers{};
+    bool forces_workers = false;  ///< Even small scans run in parallel.
 };
 
 /// What is handed down a run. A subquery gets a copy with scratch memory of its own, so that making its rows does not free

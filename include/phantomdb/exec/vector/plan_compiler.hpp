@@ -13,6 +13,7 @@
 #include <phantomdb/exec/vector/stored_chunks.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/fragments.hpp>
+#include <phantomdb/plan/pipeline.hpp>
 
 #include <map>
 #include <set>
@@ -54,6 +55,8 @@ any_operator erased(node plan_node, Fields&&... fields) {
 
 struct claimed_table;
 struct fragment_operators;
+struct pipeline_copy;
+struct pipeline_state;
 class row_recheck;
 
 /// Walks a plan once and builds what runs it.
@@ -71,6 +74,8 @@ public:
     void note_layouts(operator_layouts& into) { noted_ = &into; }
     /// From now on `compile` has these run where their rows are. They rise by their roots, and are borrowed.
     void spread(array_view<plan::fragment> fragments);
+    /// From now on `compile` lets these run on several threads. They ascend by their roots, and are borrowed.
+    void parallelize(std::span<plan::pipeline const> pipelines, bool is_forced);
     /// From now on `compile` makes operators for a cursor, whose reader may stop after any row.
     void read_by_cursor(transaction_source transaction);
     /// What runs on a piece, and gives `columns` (source, column); null: those that the operators being compiled read.
@@ -146,7 +151,10 @@ private:
     void add_policy_operands(node policy, std::vector<constant_part>& parts);
     system_lookup lookup_of_system_table(plan::plan_node const& p, output_layout const& in, output_layout const& out);
     dynamic_bounds bounds_of(plan::plan_node const& p, output_layout const& in);
+    dynamic_bounds scan_bounds_of(plan::plan_node const& p);  ///< It adds the guards of a standalone scan.
     table_reader reader_of(plan::plan_node const& p) const;
+    stored_chunks scanned_chunks(plan::plan_node const& p, output_layout const& layout) const;
+    bool needs_key_order(node scan) const;
     stored_chunks chunks_of(output_layout const& layout, node source) const;
     void find_needed_columns();
 
@@ -187,8 +195,19 @@ private:
     compiled gathered(plan::fragment const& fragment);
     compiled merged(node number, compiled parts);
     compiled partly_aggregated(node number);
+    /// Returns calls whose results can be merged, and gives `out` their types.
+    chunk_aggregates partial_calls(query::relation const& aggregation, output_layout const& in, output_layout& out);
     bool is_cut(node scan) const;
     compiled scan_of_piece(node number, dynamic_bounds bounds);
+
+    // parallel pipelines (plan_compiler_pipelines.ipp)
+    plan::pipeline const* pipeline_at(node number,
+                                      plan::pipeline::kind form) const;  ///< It is null inside that pipeline.
+    bool is_in_pipeline(node number) const;
+    compiled in_parallel(plan::pipeline const& shape);
+    compiled pipeline_root();
+    compiled as_driver(node number, compiled scan);
+    compiled scan_of_morsel(node number);
 
     /// While it lives, the columns that it was told of count as read above.
     class reading {
@@ -218,6 +237,10 @@ private:
     operator_layouts* noted_ = nullptr;
     array_view<plan::fragment> fragments_;
     fragment_operators* inside_ = nullptr;  // the fragment that is being compiled
+    std::span<plan::pipeline const> pipelines_;
+    bool forces_pipelines_ = false;
+    pipeline_state* pipeline_ = nullptr;      // This pipeline is being compiled.
+    pipeline_copy* pipeline_copy_ = nullptr;  // It is null for the pipeline's ordinary operators.
 
     // What the operator being compiled has to know of those above it.
     struct surroundings {

@@ -194,9 +194,13 @@ private:
         null_element_ = false;
         if (hashed_) result_->set.emplace(std::vector{element_}, context.spill());
         run(context, [&](chunk& unit) {
+            bool const skips_repeats = hashed_ && physical_of(element_.id) == physical::integer;
+            nullable_datum previous;
             for (std::size_t i = 0; i < unit.count; ++i) {
                 nullable_datum cell = unit.at(0, unit.row(i));
                 null_element_ = null_element_ || cell.null;
+                if (skips_repeats && !previous.null && !cell.null && cell.value.i == previous.value.i) continue;
+                previous = cell;
                 if (!hashed_) result_->rows.push(chunk_row{&unit, unit.row(i)});
                 else if (!cell.null) result_->set->insert({&cell, 1});
             }

@@ -90,6 +90,7 @@ private:
         expression const& e = expr(number);
         node const home = e.kind == expression_kind::column ? q.sources[e.source].relation : none;
         if (home == none || rel(home).kind != relation_kind::table) return false;
+        if (tables[rel(home).table].is_columnar) return false;  // Its lookups are slow, so the costs decide.
         return holds_for_any(tables[rel(home).table].indexes,
                              [&](index_facts const& index) { return !index.partial && index.columns[0] == e.column; });
     }

@@ -5,11 +5,13 @@
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/sql/copy/advice.hpp>
 #include <phantomdb/sql/copy/binary.hpp>
+#include <phantomdb/sql/copy/parsed_lines.hpp>
 #include <phantomdb/sql/copy/statement.hpp>
 #include <phantomdb/sql/copy/target.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
+#include <phantomdb/sql/session/worker_quotas.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -53,7 +55,12 @@ public:
           decoder_(std::move(decoder)),
           target_(target),
           reader_(request),
-          advice_(request) {}
+          advice_(request),
+          splitter_(request),
+          collected_(request),
+          parsed_(request) {
+        if (target.allows_parsing_ahead() && parsed_lines::can_parse(request)) workers_ = maintenance_workers(session);
+    }
 
     /// Rows that were added.
     std::uint64_t run(result_sink& from, work_report& report) {
@@ -64,9 +71,7 @@ public:
                 reader_.expect_line();
                 more = from.copy_in(piece);
                 std::size_t const bytes = more ? piece.size() : 0;
-                reader_.feed(more ? decoder_.decode(std::move(piece)) : decoder_.finish());
-                if (!more) reader_.end();
-                while (reader_.next(fields_)) take_line();
+                take_input(std::move(piece), more);
                 report.copied(bytes, count_, excluded_);
             }
         } catch (error& wrong) {
@@ -79,6 +84,59 @@ public:
     }
 
 private:
+    void take_input(std::string piece, bool has_more) {
+        try {
+            reader_.feed(has_more ? decoder_.decode(std::move(piece)) : decoder_.finish());
+            if (!has_more) reader_.end();
+            while (!parses_ahead() && reader_.next(fields_)) take_line();
+            while (parses_ahead() && reader_.next_line()) {
+                collected_.add(reader_.line_text().value_or(""), reader_.line());
+                if (collected_.is_full()) turn_over();
+            }
+        } catch (error const&) {
+            // If the reader has failed, an earlier line may have an error too.
+            if (!replayed_) insert_all();
+            throw;
+        }
+        if (!has_more) insert_all();
+    }
+
+    /// A short COPY does not wake workers, and inserts each row as it arrives.
+    bool parses_ahead() const {
+        std::uint64_t const least_rows = session_.settings.active().forces_workers ? 1 : 10'000;
+        return workers_.pool != nullptr && count_ >= least_rows;
+    }
+
+    /// Inserts the parsed lines while workers parse the collected ones.
+    void turn_over() {
+        collected_.parse(workers_, session_.settings.active().formats, [&] { insert_parsed(); });
+        std::swap(collected_, parsed_);
+        collected_.clear();
+    }
+    void insert_all() {
+        if (collected_.size() != 0) turn_over();
+        insert_parsed();
+    }
+    void insert_parsed() {
+        for (std::size_t i = 0; i < parsed_.size(); ++i) {
+            replayed_ = i;
+            if (auto const cells = parsed_.values(i); !cells.empty()) {
+                ++(target_.add(cells) ? count_ : excluded_);
+            } else {
+                splitter_.split(parsed_.text(i), fields_);
+                take_line();
+            }
+        }
+        replayed_.reset();
+        parsed_.clear();
+    }
+
+    /// These two describe the line that is being read or inserted.
+    std::size_t line_number() const { return replayed_ ? parsed_.number(*replayed_) : reader_.line(); }
+    std::optional<std::string_view> line_text() const {
+        return replayed_ ? parsed_.text(*replayed_) : reader_.line_text();
+    }
+
     void take_line() {
         drop_end_delimiter();
         if (std::exchange(header_, false)) return advice_.see_header(*reader_.line_text(), fields_);
@@ -101,7 +159,7 @@ private:
     /// Adds where it happened, and what might help.
     void explain(error& wrong) const {
         if (!wrong.context.empty()) return;
-        std::string_view const line = reader_.line_text().value_or("");
+        std::string_view const line = line_text().value_or("");
         if (wrong.code.view().starts_with("22") && find_invalid_utf8(line) != line.npos) {
             wrong = invalid_text(line);
             if (!decoder_.passes_utf8()) wrong.hint.clear();
@@ -110,11 +168,11 @@ private:
         }
         std::optional<copy_advice::value> about;
         if (copy_field const* const field = field_at_fault()) about = {column_, field->text};
-        if (wrong.hint.empty() && !line.empty()) wrong.hint = advice_.hint(wrong, reader_.line(), line, about);
+        if (wrong.hint.empty() && !line.empty()) wrong.hint = advice_.hint(wrong, line_number(), line, about);
         wrong.context = place() + row_part();
     }
 
-    std::string place() const { return "COPY " + table_.name + ", line " + std::to_string(reader_.line()); }
+    std::string place() const { return "COPY " + table_.name + ", line " + std::to_string(line_number()); }
 
     copy_field const* field_at_fault() const {
         for (std::size_t i = 0; !column_.empty() && i < fields_.size(); ++i) {
@@ -124,9 +182,9 @@ private:
     }
 
     std::string row_part() const {
-        if (!reader_.line_text()) return {};
+        if (!line_text()) return {};
         copy_field const* const field = field_at_fault();
-        if (field == nullptr) return ": " + excerpt_of(*reader_.line_text());
+        if (field == nullptr) return ": " + excerpt_of(*line_text());
         return ", column " + std::string(column_) + ": " + (field->null ? "null input" : excerpt_of(field->text));
     }
 
@@ -137,6 +195,10 @@ private:
     copy_target& target_;
     copy_reader reader_;
     copy_advice advice_;
+    env::worker_quota workers_;
+    field_splitter splitter_;
+    parsed_lines collected_, parsed_;
+    std::optional<std::size_t> replayed_;  // This line of `parsed_` is being inserted.
     std::vector<copy_field> fields_;
     std::string_view column_;
     std::uint64_t count_ = 0, excluded_ = 0;

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/session.hpp>
 
 #include <array>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,6 +36,26 @@ struct copy_field {
     bool null = false;
 };
 
+/// Cuts a line into fields.
+class field_splitter {
+public:
+    explicit field_splitter(copy_request const& request) : request_(request) {}
+
+    /// The fields borrow from the line, or from this object until the next call.
+    void split(std::string_view line, std::vector<copy_field>& fields);
+    bool owns(copy_field const& field) const {
+        return std::less_equal<>()(unescaped_.data(), field.text.data()) &&
+               std::less_equal<>()(field.text.data(), unescaped_.data() + unescaped_.size());
+    }
+
+private:
+    void split_text(std::string_view line, std::vector<copy_field>& fields);
+    void split_csv(std::string_view line, std::vector<copy_field>& fields);
+
+    copy_request const& request_;
+    std::string unescaped_;
+};
+
 /// Cuts a stream of UTF-8 into rows of fields. A line ends at "\n", "\r\n" or "\r\r\n" (what "\r\n" becomes in a program that
 /// writes text on Windows); or at "\r" alone where the first line does. Blank lines are no rows where rows have several columns.
 /// Throws 22P04 for what the form does not allow.
@@ -51,6 +72,8 @@ public:
 
     /// The next row; false: there is none (yet, unless `end` was said). Fields are borrowed until the next call.
     bool next(std::vector<copy_field>& fields);
+    /// Does the same, but only sets `line` and `line_text`.
+    bool next_line();
 
     /// What is read next is the line behind the last row, of which there is no text yet.
     void expect_line();
@@ -77,8 +100,6 @@ private:
     std::size_t line_end_size();
     bool is_blank(std::string_view line) const;
     [[noreturn]] void refuse_line_end(std::string const& name, std::string const& escape);
-    void split_text(std::string_view line, std::vector<copy_field>& fields);
-    void split_csv(std::string_view line, std::vector<copy_field>& fields);
 
     copy_request const& request_;
     std::array<bool, 256> is_special_{};  ///< bytes that may end a line, or keep one from ending
@@ -91,7 +112,7 @@ private:
     std::size_t odd_quote_line_ = 0;
     std::size_t line_ = 0;
     std::optional<std::string_view> line_text_;
-    std::string unescaped_;
+    field_splitter splitter_{request_};
 };
 
 }  // namespace phantomdb::sql

@@ -96,7 +96,9 @@ bool copy_reader::skip_ordinary_bytes() {
     char const* const begin = input_.data();
     char const* const end = begin + input_.size();
     char const* at = begin + scanned_;
-    while (at != end && !is_special_[static_cast<unsigned char>(*at)]) ++at;
+    auto const is_special = [&](std::ptrdiff_t i) { return unsigned{is_special_[static_cast<unsigned char>(at[i])]}; };
+    while (end - at >= 4 && (is_special(0) | is_special(1) | is_special(2) | is_special(3)) == 0) at += 4;
+    while (at != end && is_special(0) == 0) ++at;
     scanned_ = static_cast<std::size_t>(at - begin);
     return at != end;
 }
@@ -212,22 +214,30 @@ bool copy_reader::is_blank(std::string_view line) const {
 }
 
 bool copy_reader::next(std::vector<copy_field>& fields) {
+    if (!next_line()) return false;
+    splitter_.split(*line_text_, fields);
+    return true;
+}
+
+bool copy_reader::next_line() {
     if (finished_) return false;
     do line_text_ = take_line();
     while (line_text_ && is_blank(*line_text_));
     if (!line_text_) return false;
-    std::string_view const line = *line_text_;
-    if (line == "\\.") {
+    if (*line_text_ == "\\.") {
         finished_ = true;
         look_behind_end(std::string_view(input_).substr(at_));
         return false;
     }
+    return true;
+}
+
+void field_splitter::split(std::string_view line, std::vector<copy_field>& fields) {
     fields.clear();
     unescaped_.clear();
     unescaped_.reserve(line.size());  // fields point into it: it must not move
     if (request_.format == copy_request::layout::csv) split_csv(line, fields);
     else split_text(line, fields);
-    return true;
 }
 
 namespace {
@@ -240,7 +250,7 @@ std::size_t next_of(std::string_view line, std::size_t from, char a, char b) {
 
 }  // namespace
 
-void copy_reader::split_text(std::string_view line, std::vector<copy_field>& fields) {
+void field_splitter::split_text(std::string_view line, std::vector<copy_field>& fields) {
     for (std::size_t i = 0;;) {
         std::size_t begin = i, out = unescaped_.size();
         bool escapes = false;
@@ -288,7 +298,7 @@ void copy_reader::split_text(std::string_view line, std::vector<copy_field>& fie
     }
 }
 
-void copy_reader::split_csv(std::string_view line, std::vector<copy_field>& fields) {
+void field_splitter::split_csv(std::string_view line, std::vector<copy_field>& fields) {
     auto forced = [](std::vector<std::int16_t> const& list, std::size_t column) {
         return std::find(list.begin(), list.end(), static_cast<std::int16_t>(column)) != list.end();
     };

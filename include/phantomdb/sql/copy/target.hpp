@@ -65,6 +65,39 @@ public:
             if (!fields[i].null) values_[column] = read(table_->columns[column].type, fields[i].text);
         }
         current_column = {};
+        return insert_row();
+    }
+
+    /// Does the same for a row that is parsed already.
+    bool add(std::span<nullable_datum const> cells) {
+        memory_.reset();
+        if (key_locks_) key_locks_->settle_if_many();
+        for (std::size_t i = 0; i < fields_; ++i) {
+            auto const column = static_cast<std::size_t>(columns_[i]);
+            nulls_[column] = cells[i].null ? 1 : 0;
+            values_[column] = cells[i].value;
+        }
+        return insert_row();
+    }
+
+    /// Returns whether rows may be parsed ahead. A trigger, a default or a CHECK could change the formats of later rows.
+    bool allows_parsing_ahead() const { return !insert_ && condition_ == nullptr; }
+
+    /// Names the columns that the statement inserts, which errors may show. `use` is borrowed.
+    void set_use(relation_use const& use) { triggers_.set_uses({&use, 1}); }
+
+    /// Rows that triggers did not want.
+    std::uint64_t left_out() const { return left_out_; }
+
+    void finish() {
+        if (key_locks_) key_locks_->settle();
+        key_locks_.reset();
+        triggers_.end_query(writer_.turn());
+        writer_.finish();
+    }
+
+private:
+    bool insert_row() {
         if (condition_ != nullptr && !meets_condition()) return false;
         if (!insert_) {
             writer_.insert(*layout_, {values_.data(), nulls_.data()});
@@ -87,20 +120,6 @@ public:
         return true;
     }
 
-    /// Names the columns that the statement inserts, which errors may show. `use` is borrowed.
-    void set_use(relation_use const& use) { triggers_.set_uses({&use, 1}); }
-
-    /// Rows that triggers did not want.
-    std::uint64_t left_out() const { return left_out_; }
-
-    void finish() {
-        if (key_locks_) key_locks_->settle();
-        key_locks_.reset();
-        triggers_.end_query(writer_.turn());
-        writer_.finish();
-    }
-
-private:
     datum read(sql_type type, std::string_view field) {
         auto const& active = session_.settings.active();
         if (!is_binary_) return parse_text(type, field, memory_, active.formats);

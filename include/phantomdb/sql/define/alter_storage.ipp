@@ -77,7 +77,8 @@ void set_index_access_method(session_context& session, schema::relation_referenc
             .with_hint("Use ALTER TABLE ... SET ACCESS METHOD.");
     }
     if (index.method == to) return;
-    if (index.method == schema::engine::hash || to == schema::engine::hash) {
+    if (index.method == schema::engine::hash || to == schema::engine::hash || index.is_columnar() ||
+        to == schema::engine::columnar) {
         throw error(errc::feature_not_supported, "index \"" + index.name + "\" cannot be moved from access method \"" +
                                                      std::string(codec::engine_name(index.method)) + "\" to \"" + name +
                                                      "\"")

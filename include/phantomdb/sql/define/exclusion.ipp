@@ -120,6 +120,8 @@ schema::index_descriptor read_exclusion(session_context& session, schema::table_
 
 void check_exclusion_operators(schema::table_descriptor const& table, schema::index_descriptor const& index) {
     if (!index.is_exclusion()) return;
+    if (index.is_columnar())
+        throw error(errc::feature_not_supported, "access method \"columnar\" does not support exclusion constraints");
     if (index.is_definition_only() || !schema::paths_of(index).empty())
         throw error(errc::feature_not_supported, "this expression is not supported in an exclusion constraint");
     for (std::size_t k = 0; k < index.keys.size(); ++k)

@@ -13,6 +13,7 @@
 #include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
+#include <phantomdb/sql/session/worker_quotas.hpp>
 #include <phantomdb/storage/spill/record_sorter.hpp>
 #include <phantomdb/table/index/unfinished_indexes.hpp>
 
@@ -49,7 +50,7 @@ public:
     /// `rows`: about how many entries there will be. `is_new`: this transaction has written nothing under the index's id.
     index_build(session_context& session, schema::index_descriptor const& index, std::uint64_t rows, bool is_new)
         : index_build(session, index.id, index.method, is_new && rows >= many) {
-        if (rows >= least_sorted_rows) sorted_.emplace(session.facts.spill);
+        if (rows >= least_sorted_rows) sorted_.emplace(session.facts.spill, -1, maintenance_workers(session));
     }
     /// For the keys of any new object, those of a table too.
     index_build(session_context& session, schema::object_id object, schema::engine method, bool commits_ahead)
@@ -69,7 +70,7 @@ public:
         if (auto const root = session.transaction()->latest(cluster::place_key(object)))
             part_->put(cluster::place_key(object), *root);
         if (method != schema::engine::btree)
-            part_->put(codec::engine_record_key(object), codec::engine_record_value(method));
+            part_->put(codec::engine_record_key(object), codec::engine_record_value(codec::stored_in(method)));
         if (auto const shape = session.transaction()->latest(codec::shape_record_key(object)))
             part_->put(codec::shape_record_key(object), *shape);
     }

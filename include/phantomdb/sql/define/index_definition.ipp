@@ -69,7 +69,7 @@ public:
             else if (!key.says_collation)
                 key.collation = table_.columns[static_cast<std::size_t>(key.column)].collation;
             if (key.says_collation) require_collatable(schema::type_of_key(table_, key).id, 0);
-            if (!index_.is_definition_only() && !index_.is_search()) choose_form(key);
+            if (!index_.is_definition_only() && !index_.is_search() && !index_.is_columnar()) choose_form(key);
         }
         bind_search_index(session_, table_, index_);
         check_exclusion_operators(table_, index_);
@@ -194,7 +194,7 @@ void adopt_unbuilt_index(session_context& session, schema::table_descriptor cons
 }
 
 void require_method_features(ast node, std::string const& method) {
-    if (method != "hash" && find_index_method(method) == nullptr) return;
+    if (method != "hash" && method != "columnar" && find_index_method(method) == nullptr) return;
     auto const refuse_if = [&](bool is_said, std::string const& what) {
         if (is_said)
             throw error(errc::feature_not_supported, "access method \"" + method + "\" does not support " + what);
@@ -206,7 +206,12 @@ void require_method_features(ast node, std::string const& method) {
     for (ast element : node.list("indexParams")) {
         refuse_if(!element.text("ordering").ends_with("DEFAULT"), "ASC/DESC options");
         refuse_if(!element.text("nulls_ordering").ends_with("DEFAULT"), "NULLS FIRST/LAST options");
+        if (method != "columnar") continue;
+        refuse_if(element.has("expr"), "expressions");
+        refuse_if(element.has("opclass"), "operator classes");
+        refuse_if(element.has("collation"), "collations");
     }
+    refuse_if(method == "columnar" && node.has("whereClause"), "partial indexes");
 }
 
 std::int16_t indexed_column(schema::table_descriptor const& table, std::string_view name) {
@@ -330,7 +335,8 @@ schema::index_descriptor read_index(session_context& session, schema::table_desc
     }
     set_index_options(session, index, node.list("options"), text);
     index_binder(session, table, index).run();
-    for (std::size_t i = 0; i < elements.size() && !index.is_definition_only() && !index.is_search(); ++i) {
+    for (std::size_t i = 0;
+         i < elements.size() && !index.is_definition_only() && !index.is_search() && !index.is_columnar(); ++i) {
         schema::index_key& key = index.keys[i];
         check_operator_class(elements[i].list("opclass"), schema::type_of_key(table, key).id, index.method);
         bool const is_default = !key.operator_class.ends_with("_pattern_ops") && key.operator_class != "cidr_ops" &&

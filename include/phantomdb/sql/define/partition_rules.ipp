@@ -95,6 +95,7 @@ void check_partition_rules(schema::table_descriptor const& table) {
     for (schema::index_descriptor const& index : table.indexes) {
         if (index.is_exclusion()) throw unsupported("exclusion constraints are not supported on partitioned tables");
         if (index.search_method == "bm25") throw unsupported("BM25 indexes are not supported on partitioned tables");
+        if (index.is_columnar()) throw unsupported("columnar indexes are not supported on partitioned tables");
         if (index.unique) require_partition_key_in(table, index);
     }
     if (std::ranges::any_of(table.checks, &schema::check_descriptor::no_inherit))

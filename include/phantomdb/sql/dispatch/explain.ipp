@@ -180,6 +180,13 @@ void add_fragment_lines(plan::explained_node& node, std::vector<plan::fragment> 
                                             " received rows=" + std::to_string(counted.rows_received));
 }
 
+void add_worker_lines(plan::explained_node& node, std::span<exec::operator_counters const> counters) {
+    for (auto& child : node.children) add_worker_lines(child, counters);
+    auto const number = static_cast<std::size_t>(node.plan_node);
+    if (number < counters.size() && counters[number].workers != 0)
+        node.details.emplace_back("Workers", std::to_string(counters[number].workers) + " launched");
+}
+
 /// Counts the session's use of temporary files in PostgreSQL's blocks of 8 kB.
 struct temporary_blocks {
     explicit temporary_blocks(storage::spill_account const* account)
@@ -332,6 +339,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         keep_visible_counts(*query, counters);
         actuals = actuals_of(counters);
         if (!profile) add_fragment_lines(root, session, *query, counters);
+        add_worker_lines(root, counters);
         if (profile) {
             if (profiler->compiled && profiler->compiled != query) {  // it has started over with another plan
                 query = profiler->compiled;

@@ -14,6 +14,7 @@
 #include <phantomdb/sql/session/nested_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
+#include <phantomdb/sql/session/worker_quotas.hpp>
 
 #include <algorithm>
 
@@ -106,6 +107,10 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
         for_routines = std::exchange(state.view, session.transaction()->view_beside_additions());
     state.holders = holders_of(session, state.view);
     state.cancel = &session.cancel;
+    constexpr std::int64_t least_parallel_cost_ns = 10'000'000;
+    state.forces_workers = session.settings.active().forces_workers;
+    if (state.forces_workers || query.plan.nodes[query.plan.root].cost >= least_parallel_cost_ns)
+        state.workers = query_workers(session);
     session.routines.caller_view = for_routines ? &*for_routines : &state.view;
     triggers.begin_query(query);
     exec::call_context const call = session.call(memory);

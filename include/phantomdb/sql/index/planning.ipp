@@ -60,7 +60,7 @@ public:
     bool covers(query::query_view const& q, query::node source, std::size_t ordinal,
                 array_view<query::node> conjuncts) const override {
         schema::index_descriptor const& index = table_->indexes[ordinal];
-        if (index.is_definition_only() || !exec::has_current_keys(index)) return false;
+        if (index.is_definition_only() || index.is_columnar() || !exec::has_current_keys(index)) return false;
         if (index.predicate.empty()) return true;
         std::vector<schema::expression_code> conditions;
         for (query::node conjunct : conjuncts) conditions.push_back(code_over_source(q, conjunct, source));
@@ -131,7 +131,11 @@ std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::tab
     for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
         schema::index_descriptor const& index = layout.table->indexes[i];
         plan::index_facts& known = facts.indexes[i];
-        if (index.is_definition_only() || index.is_search()) known = {};
+        if (index.is_definition_only() || index.is_search() || index.is_columnar()) known = {};
+        if (index.is_columnar()) {
+            known.is_columnar = known.can_cover = true;
+            for (schema::index_key const& key : index.keys) known.covered.push_back(key.column);
+        }
         if (index.is_search()) add_search_keys(exec::search_index(*layout.table, index), *expressions, known);
         known.partial = index.is_partial() || !exec::has_current_keys(index);
         for (std::size_t k = 0; k < known.columns.size(); ++k) {

@@ -89,8 +89,9 @@ private:
         auto const is_same = [](schema::index_key const& a, schema::index_key const& b) {
             return is_same_search_key(a, b) && a.operator_class == b.operator_class;
         };
-        if (whole.search_method != start.search_method) return false;
-        if (!whole.is_search()) return std::ranges::mismatch(start.keys, whole.keys, is_same).in1 == start.keys.end();
+        if (whole.search_method != start.search_method || whole.method != start.method) return false;
+        if (!whole.is_search() && !whole.is_columnar())
+            return std::ranges::mismatch(start.keys, whole.keys, is_same).in1 == start.keys.end();
         return std::ranges::all_of(start.keys, [&](auto const& key) {
             return std::ranges::any_of(whole.keys, [&](auto const& other) { return is_same(key, other); });
         });
@@ -131,13 +132,41 @@ private:
         }
         for (schema::index_descriptor& index : search_candidates(session_, trial, *table, scanned.source).list())
             candidates.push_back({table, std::move(index), reason});
+        if (auto index = columnar_candidate(q, *table, scan)) {
+            std::string const why =
+                fmt::format("A scan read {} rows for {} of their columns.", scan.read, index->keys.size());
+            candidates.push_back({table, *std::move(index), why});
+        }
+    }
+
+    /// Every write pays for a copy, so it is proposed only for large scans that keep too many rows for another index.
+    std::optional<schema::index_descriptor> columnar_candidate(query::query_view const& q,
+                                                               schema::table_descriptor const& table,
+                                                               scanning_query::scan const& scan) const {
+        constexpr std::uint64_t least_rows = 500'000, least_kept_percent = 1, most_columns = 32;
+        if (scan.read < least_rows || scan.kept * 100 < scan.read * least_kept_percent || table.is_partitioned() ||
+            table.method == schema::engine::columnar || !table.reservable.empty() ||
+            !session_.shared.shard->store().has_engines())
+            return std::nullopt;
+        std::set<query::node> columns;
+        for (query::expression const& e : q.expressions) {
+            if (e.kind == query::expression_kind::column && e.source == q.relations[scan.relation].source)
+                columns.insert(e.column);
+        }
+        if (columns.empty() || columns.size() > most_columns ||
+            std::cmp_greater_equal(*columns.rbegin(), table.columns.size()))
+            return std::nullopt;
+        schema::index_descriptor index;
+        index.method = schema::engine::columnar;
+        for (query::node const column : columns) index.keys.emplace_back().column = static_cast<std::int16_t>(column);
+        return index;
     }
 
     std::optional<index_advice> best_index(index_trial& trial, std::span<index_advice const> candidates,
                                            double cost) const {
         constexpr double worthwhile = 0.7;  // of the cost without the index, or with one that is cheaper to maintain
         auto const write_cost = [](index_advice const& advice) {
-            return std::pair(advice.index.is_search(), advice.index.keys.size());
+            return std::pair(advice.index.is_search() || advice.index.is_columnar(), advice.index.keys.size());
         };
         std::optional<index_advice> best;
         for (index_advice const& candidate : candidates) {

@@ -34,7 +34,8 @@ std::string advised_statement(index_advice const& advice) {
         if (!key.operator_class.empty()) keys += " " + key.operator_class;
     }
     return "CREATE INDEX ON " + home + quote_name(advice.table->name) +
-           (index.is_search() ? " USING " + index.search_method : "") + " (" + keys + ")";
+           (index.is_search() || index.is_columnar() ? " USING " + std::string(index.method_name()) : "") + " (" +
+           keys + ")";
 }
 
 }  // namespace

@@ -19,7 +19,7 @@ struct stored_object {
     std::string const& name() const { return index ? index->name : table->name; }
     /// The columns that its keys begin with. None for numbered rows, hashes and expressions.
     std::vector<schema::key_part> key_parts() const {
-        schema::index_descriptor const* const order = index ? index : table->primary_key();
+        schema::index_descriptor const* const order = index && !index->is_columnar() ? index : table->primary_key();
         if (order == nullptr || order->is_computed() || (index && index->method == schema::engine::hash)) return {};
         return schema::key_parts(*table, *order);
     }

@@ -1,4 +1,5 @@
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/codec/middle_key.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
 #include <phantomdb/value/hash.hpp>
@@ -10,28 +11,6 @@
 namespace phantomdb::sql {
 
 namespace {
-
-/// A key about half-way, as if keys were fractions.
-std::string middle_key(std::string const& a, std::string const& b) {
-    std::size_t const digits = std::max(a.size(), b.size()) + 1;
-    auto const digit = [](std::string const& of, std::size_t i) {
-        return i < of.size() ? static_cast<unsigned char>(of[i]) : 0u;
-    };
-    std::string sum(digits, '\0');
-    unsigned carry = 0;
-    for (std::size_t i = digits; i-- > 0;) {
-        unsigned const both = digit(a, i) + digit(b, i) + carry;
-        sum[i] = static_cast<char>(both & 255);
-        carry = both >> 8;
-    }
-    for (char& one : sum) {
-        unsigned const whole = carry << 8 | static_cast<unsigned char>(one);
-        one = static_cast<char>(whole >> 1);
-        carry = whole & 1;
-    }
-    while (!sum.empty() && sum.back() == '\0') sum.pop_back();
-    return sum;
-}
 
 /// Stands in for a random number.
 std::uint64_t scattered(std::uint64_t number) { return hash_of(hash_of(number + 1)); }
@@ -114,7 +93,7 @@ private:
         if (part.ranks.empty()) return;
         check_cancelled();
         bool const is_long = part.rows > part_rows_ && depth < most_halvings && !deadline_.has_passed();
-        std::string const half = is_long ? middle_key(part.from, part.to) : std::string();
+        std::string const half = is_long ? codec::middle_key(part.from, part.to) : std::string();
         if (half <= part.from || half >= part.to) return parts_.push_back(std::move(part));
         std::uint64_t const below = std::min(view_.estimate(part.from, half), part.rows);
         auto const split = std::ranges::lower_bound(part.ranks, part.first_rank + below);

@@ -6,8 +6,10 @@
 #include <phantomdb/storage/spill/record_pages.hpp>
 #include <phantomdb/storage/spill/record_sorter.hpp>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
+#include <numeric>
 #include <tuple>
 
 namespace phantomdb::storage {
@@ -131,8 +133,8 @@ private:
     run_merger merger_;
 };
 
-record_sorter::record_sorter(spill_account* account, std::int64_t wanted)
-    : account_(account), grant_(account), wanted_(static_cast<std::uint64_t>(wanted)) {}
+record_sorter::record_sorter(spill_account* account, std::int64_t wanted, env::worker_quota workers)
+    : account_(account), workers_(workers), grant_(account), wanted_(static_cast<std::uint64_t>(wanted)) {}
 
 record_sorter::~record_sorter() = default;
 
@@ -191,7 +193,43 @@ void record_sorter::sort_by_digits(std::span<entry> entries, std::vector<entry>&
     if (from.data() != entries.data()) std::copy(from.begin(), from.end(), entries.begin());
 }
 
+std::vector<std::size_t> record_sorter::partition(std::size_t threads) {
+    constexpr std::size_t samples_per_range = 64, entries_per_task = 1U << 14;
+    std::size_t const ranges = std::min<std::size_t>(4 * threads, 128), count = entries_.size();
+    std::vector<std::string_view> samples, splitters;
+    for (std::size_t i = 0, wanted = ranges * samples_per_range; i < wanted; ++i)
+        samples.push_back(record_of(entries_[count * i / wanted]).key);
+    std::ranges::sort(samples);
+    for (std::size_t i = 1; i < ranges; ++i) splitters.push_back(samples[i * samples_per_range]);
+
+    std::vector<std::uint8_t> range_of(count);
+    env::for_each_in_parallel(workers_, (count + entries_per_task - 1) / entries_per_task, [&](std::size_t task) {
+        check_cancelled();
+        for (std::size_t i = task * entries_per_task; i < std::min(count, (task + 1) * entries_per_task); ++i) {
+            auto const above = std::ranges::upper_bound(splitters, record_of(entries_[i]).key);
+            range_of[i] = static_cast<std::uint8_t>(above - splitters.begin());
+        }
+    });
+    std::vector<std::size_t> starts(ranges + 1);
+    for (std::uint8_t const range : range_of) ++starts[range + std::size_t{1}];
+    std::partial_sum(starts.begin(), starts.end(), starts.begin());
+    std::vector<std::size_t> places = starts;
+    std::vector<entry> grouped(count);
+    for (std::size_t i = 0; i < count; ++i) grouped[places[range_of[i]]++] = entries_[i];
+    entries_ = std::move(grouped);
+    return starts;
+}
+
 void record_sorter::sort() {
+    constexpr std::size_t least_parallel_entries = 1U << 15;
+    if (workers_.pool == nullptr || entries_.size() < least_parallel_entries) return sort(entries_);
+    std::vector<std::size_t> const starts = partition(1 + std::min(workers_.per_team, workers_.in_all));
+    env::for_each_in_parallel(workers_, starts.size() - 1, [&](std::size_t range) {
+        sort(std::span(entries_).subspan(starts[range], starts[range + 1] - starts[range]));
+    });
+}
+
+void record_sorter::sort(std::span<entry> entries) const {
     /// These entries are sorted by the digits at `depth`, and their ties are still to be resolved.
     struct range {
         std::size_t first, end, depth;
@@ -199,19 +237,19 @@ void record_sorter::sort() {
     std::vector<entry> scratch;
     std::vector<range> postponed;
     long_loop pace;
-    sort_by_digits(entries_, scratch);
-    for (range rest{0, entries_.size(), 0}; rest.first < rest.end || !postponed.empty();) {
+    sort_by_digits(entries, scratch);
+    for (range rest{0, entries.size(), 0}; rest.first < rest.end || !postponed.empty();) {
         if (rest.first == rest.end) {
             rest = postponed.back();
             postponed.pop_back();
         }
         std::size_t const first = rest.first;
-        std::uint64_t const digits = entries_[first].digits;
-        while (rest.first < rest.end && entries_[rest.first].digits == digits) ++rest.first;
+        std::uint64_t const digits = entries[first].digits;
+        while (rest.first < rest.end && entries[rest.first].digits == digits) ++rest.first;
         if (rest.first - first == 1 || !has_more_digits(digits)) continue;
         if (rest.first < rest.end) postponed.push_back(rest);
         rest = {first, rest.first, rest.depth + sort_digit_bytes};
-        auto const ties = std::span(entries_).subspan(rest.first, rest.end - rest.first);
+        auto const ties = entries.subspan(rest.first, rest.end - rest.first);
         for (entry& item : ties) item.digits = sort_digits(record_of(item).key.substr(rest.depth));
         sort_by_digits(ties, scratch);
         pace.step(16 * ties.size());

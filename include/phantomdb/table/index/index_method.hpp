@@ -1,7 +1,7 @@
-/// @file Defines `index_method`, the interface of every index in which a row can have several entries.
+/// @file Defines `index_method`, the interface of every index that is not one ordered or hashed entry for each row.
 ///
 /// The table writer, index builds, scans and the integrity check reach such an index only through this interface. They handle
-/// ordered and hash indexes, with one entry for each row, inline.
+/// ordered and hash indexes inline.
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
@@ -99,11 +99,13 @@ protected:
     ~index_method() = default;
 };
 
-index_method const& path_method();    // table/index/path_method.ipp
-index_method const& search_method();  // table/search/search_method.ipp
+index_method const& path_method();      // table/index/path_method.ipp
+index_method const& search_method();    // table/search/search_method.ipp
+index_method const& columnar_method();  // table/index/columnar_method.ipp
 
 /// Requires `index.has_method()`.
 inline index_method const& method_of(schema::table_layout::index const& index) {
+    if (index.kind == schema::index_kind::columnar) return columnar_method();
     return index.kind == schema::index_kind::paths ? path_method() : search_method();
 }
 

@@ -154,7 +154,7 @@ void partition_tree::add_indexes(schema::table_descriptor& planned) {
     for (std::size_t i = 0; i < first.indexes.size(); ++i) {
         // BM25 scores of different indexes cannot be compared.
         if (std::ranges::count(leaves_.front()->indexes, static_cast<int>(i)) > 0 ||
-            first.indexes[i].search_method == "bm25")
+            first.indexes[i].search_method == "bm25" || first.indexes[i].is_columnar())
             continue;
         schema::index_descriptor index = schema::index_in(planned, first, first.indexes[i]);
         index.unique = false;  // Different leaves may have the same key.

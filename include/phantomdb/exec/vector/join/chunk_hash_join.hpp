@@ -12,12 +12,21 @@
 
 namespace phantomdb::exec {
 
+struct built_side;
+
+/// The join of a parallel pipeline lends its right side to its copies through this.
+struct shared_join_side {
+    built_side* built = nullptr;  ///< It is valid while the left side runs, and null if the join has spilled.
+};
+
 struct chunk_hash_join {
     any_operator left, right;
     probe_keys left_keys;
     chunk_flow::key_reader right_keys;
     chunk_flow::joiners joiner;
     external_join::recipe shape;
+    shared_join_side* shared = nullptr;
+    bool is_copy = false;  ///< It only does steps 2 and 3, and has no right side of its own.
 
     flow_signal run(dynamic_context& context, chunk_sink sink);
 };

@@ -1,8 +1,7 @@
 #pragma once
 
+#include <phantomdb/exec/vector/join/built_side.hpp>
 #include <phantomdb/exec/vector/join/chunk_hash_join.hpp>
-#include <phantomdb/exec/vector/join/join_table.hpp>
-#include <phantomdb/exec/vector/join/key_filter.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -14,19 +13,30 @@ namespace {
 /// The left side of one run of a join.
 class probe_phase {
 public:
-    probe_phase(dynamic_context& context, probe_keys& keys, join_table& table, chunk_joiner& pairs, chunk_sink sink)
-        : context_(context), keys_(keys), table_(table), pairs_(pairs), sink_(sink), may_drop_(pairs.needs_right()) {}
+    probe_phase(dynamic_context& context, probe_keys& keys, built_side& side, chunk_joiner& pairs, chunk_sink sink)
+        : context_(context),
+          keys_(keys),
+          side_(side),
+          table_(side.table),
+          pairs_(pairs),
+          sink_(sink),
+          may_drop_(pairs.needs_right()) {}
 
     flow_signal operator()(chunk& unit) {
         rows_seen_ += unit.count;
         // Filters cost two passes over the right keys, which a short run would not earn back.
-        if (may_drop_ && !has_filters_ && rows_seen_ > rows_before_filters + table_.keys().size() / 4) make_filters();
-        for (auto const& [position, range] : ranges_) {
-            if (keys_.columns.excludes(position, range)) return flow_signal::more;
+        if (may_drop_ && !side_.has_filters && rows_seen_ > rows_before_filters + table_.keys().size() / 4)
+            side_.make_filters();
+        for (auto const& [key, range] : side_.ranges) {
+            int const position = keys_.positions[key];
+            if (position >= 0 && keys_.columns.excludes(static_cast<std::size_t>(position), range))
+                return flow_signal::more;
         }
         std::span<column_vector const> const keys = keys_.evaluate(context_, unit);
-        for (key_filter& filter : filters_) {
-            if (filter.pays()) filter.narrow(keys, unit, keys_.selection.data());
+        yields_.resize(side_.filters.size());
+        for (std::size_t i = 0; i < yields_.size(); ++i) {
+            keys_.selection.resize(chunk_capacity);
+            if (yields_[i].pays()) side_.filters[i].narrow(keys, unit, keys_.selection.data(), yields_[i]);
         }
         table_.probe(keys, unit, hits_);
         if (may_drop_ && hits_.count == 0) return flow_signal::more;
@@ -42,20 +52,6 @@ public:
 
 private:
     static constexpr std::uint64_t rows_before_filters = 1000;
-
-    void make_filters() {
-        has_filters_ = true;
-        keys_.selection.resize(chunk_capacity);
-        column_store const& right = table_.keys();
-        for (std::size_t k = 0; k < right.width(); ++k) {
-            if (physical_of(right.column(k).type.id) != physical::integer) continue;
-            std::span const words(right.column(k).words, right.size());
-            auto const [least, greatest] = std::ranges::minmax(words);
-            word_range const range{least, greatest};
-            if (keys_.positions[k] >= 0) ranges_.emplace_back(keys_.positions[k], range);
-            if (!table_.is_ranked()) filters_.emplace_back(words, range, k);
-        }
-    }
 
     flow_signal pair_in_batches() {
         if (table_.is_unique()) {
@@ -75,7 +71,7 @@ private:
             for (std::uint32_t entry = hits_.begin[i], end = hits_.end[i]; entry < end; ++entry) {
                 lefts_[count] = row;
                 rights_[count] = table_.row_of(entry);
-                count += table_.matches(entry, row) ? 1 : 0;
+                count += table_.matches(hits_, entry, row) ? 1 : 0;
                 if (count == chunk_capacity && flush() == flow_signal::stop) return flow_signal::stop;
             }
         }
@@ -86,7 +82,7 @@ private:
         for (std::size_t i = 0; i < hits_.count; ++i) {
             chunk_row const row{&unit, hits_.rows[i]};
             for (std::uint32_t entry = hits_.begin[i]; entry < hits_.end[i] && pairs_.wants_more(row); ++entry) {
-                if (table_.matches(entry, row.number) &&
+                if (table_.matches(hits_, entry, row.number) &&
                     pairs_.candidate(context_, row, stored_partner{}, table_.row_of(entry), sink_) == flow_signal::stop)
                     return flow_signal::stop;
             }
@@ -96,13 +92,13 @@ private:
 
     dynamic_context& context_;
     probe_keys& keys_;
-    join_table& table_;
+    built_side& side_;
+    join_table const& table_;
     chunk_joiner& pairs_;
     chunk_sink sink_;
-    bool may_drop_, has_filters_ = false;
+    bool may_drop_;
     std::uint64_t rows_seen_ = 0;
-    std::vector<key_filter> filters_;
-    std::vector<std::pair<std::size_t, word_range>> ranges_;  // Each has the position of a left column.
+    std::vector<key_filter::yield> yields_;
     probe_hits hits_;
     std::vector<std::uint16_t> lefts_;
     std::vector<std::uint32_t> rights_;
@@ -111,6 +107,13 @@ private:
 }  // namespace
 
 flow_signal chunk_hash_join::run(dynamic_context& context, chunk_sink sink) {
+    if (is_copy) {
+        built_side& side = *shared->built;
+        chunk_joiner pairs(joiner, &side.table.rows(), side.marks);
+        probe_phase probe(context, left_keys, side, pairs, sink);
+        return left.run(context, probe);
+    }
+    if (shared != nullptr) shared->built = nullptr;
     external_join spill = shape.make(context);
     std::optional<join_table> table(std::in_place, shape.right, shape.keeps_right);
     right.run(context, [&](chunk& unit) {
@@ -132,10 +135,16 @@ flow_signal chunk_hash_join::run(dynamic_context& context, chunk_sink sink) {
     });
     if (!table) return spill.finish(context, left, &left_keys, joiner, sink);
 
-    chunk_joiner pairs(joiner, &table->rows());
+    built_side side{*table};
+    if (shared != nullptr && shape.keeps_right) side.marks = std::vector<std::atomic<bool>>(table->rows().size());
+    chunk_joiner pairs(joiner, &table->rows(), side.marks);
     if (table->keys().size() == 0 && pairs.needs_right()) return flow_signal::more;
     table->seal();
-    probe_phase probe(context, left_keys, *table, pairs, sink);
+    if (shared != nullptr) {
+        if (pairs.needs_right()) side.make_filters();
+        shared->built = &side;
+    }
+    probe_phase probe(context, left_keys, side, pairs, sink);
     flow_signal const signal = left.run(context, probe);
     if (!shape.keeps_right || signal == flow_signal::stop) return signal;
     return pairs.unmatched_right(context, table->rows(), sink);

@@ -32,6 +32,9 @@ public:
     /// Returns all rows of a column, which may be more than a chunk has. It is valid until the next `append`.
     column_vector const& column(std::size_t number) const { return columns_[number].all; }
 
+    /// Returns the rows from `first` on, as many as a chunk holds.
+    chunk chunk_at(std::size_t first) const;
+
     /// Returns the vector that has row `rows[i]` at `targets[i]`, or without `targets` at `i`. Text of a small store
     /// comes as a dictionary, so no row may be appended afterwards.
     column_vector gather(std::size_t number, std::span<std::uint32_t const> rows, std::uint16_t const* targets,

@@ -124,6 +124,12 @@ void column_store::append_values(stored_column& target, column_vector const& fro
     });
 }
 
+chunk column_store::chunk_at(std::size_t first) const {
+    chunk rows{{}, nullptr, std::min(chunk_capacity, size_ - first)};
+    for (stored_column const& stored : columns_) rows.columns.push_back(from_row(stored.all, first));
+    return rows;
+}
+
 column_vector column_store::gather(std::size_t number, std::span<std::uint32_t const> rows,
                                    std::uint16_t const* targets, bool may_lack_rows, column_buffer& out) const {
     constexpr std::size_t most_dictionary_rows = std::size_t{1} << 15;

@@ -26,6 +26,12 @@ struct probe_hits {
     std::vector<std::uint16_t> rows;
     std::vector<std::uint32_t> begin, end;
     std::size_t count = 0;
+
+    // The table keeps the state of a probe here, so that several threads can share it.
+    std::span<column_vector const> keys;
+    std::uint64_t const* words = nullptr;
+    std::vector<std::uint64_t> computed_words;
+    std::vector<std::uint16_t> selection;
 };
 
 /// Lives for one run of a join.
@@ -41,7 +47,7 @@ public:
     /// Passes all rows to `take`, in their order, for a join that has to spill.
     void replay(function_ref<void(keyed_chunk const&)> take) const;
 
-    /// Builds the directory. Only the following members may be called afterwards.
+    /// Builds the directory. Only the following members may be called afterwards, by any thread.
     void seal();
 
     column_store const& rows() const { return rows_; }
@@ -51,12 +57,12 @@ public:
     bool is_unique() const { return is_ranked() && starts_.empty(); }
 
     /// Looks for the selected rows. Their keys must stay valid as long as `matches` is called.
-    void probe(std::span<column_vector const> keys, chunk const& rows, probe_hits& hits);
+    void probe(std::span<column_vector const> keys, chunk const& rows, probe_hits& hits) const;
 
     /// Returns whether an entry has the key of a row of the last probe.
-    bool matches(std::uint32_t entry, std::size_t row) const {
-        return is_ranked() ||
-               (entry_words_[entry] == probe_words_[row] && (has_integer_key_ || has_key_of(entry_rows_[entry], row)));
+    bool matches(probe_hits const& hits, std::uint32_t entry, std::size_t row) const {
+        return is_ranked() || (entry_words_[entry] == hits.words[row] &&
+                               (has_integer_key_ || has_key_of(entry_rows_[entry], hits.keys, row)));
     }
     std::uint32_t row_of(std::uint32_t entry) const { return entry_rows_[entry]; }
 
@@ -69,7 +75,7 @@ private:
     void probe_hashed(chunk const& rows, probe_hits& hits) const;
     std::uint32_t rank_of(std::uint64_t bit) const;
     std::uint64_t hash_of_word(std::uint64_t word) const;
-    bool has_key_of(std::uint32_t stored, std::size_t row) const;
+    bool has_key_of(std::uint32_t stored, std::span<column_vector const> keys, std::size_t row) const;
 
     std::vector<sql_type> const* key_types_;
     bool keeps_null_keys_, has_integer_key_;
@@ -84,9 +90,6 @@ private:
     std::vector<std::uint64_t> directory_;
     std::vector<std::uint64_t> entry_words_;  // A word is the key if that is one integer, and otherwise its hash.
 
-    std::span<column_vector const> probe_keys_;
-    std::uint64_t const* probe_words_ = nullptr;
-    std::vector<std::uint64_t> computed_words_;
     std::vector<std::uint16_t> selection_;
 };
 

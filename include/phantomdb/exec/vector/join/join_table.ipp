@@ -38,14 +38,6 @@ chunk without_null_keys(std::span<column_vector const> keys, chunk const& rows, 
     return keyed;
 }
 
-/// Returns the rows of a store from `first` on, as many as a chunk holds.
-chunk chunk_of_store(column_store const& store, std::size_t first) {
-    chunk rows{{}, nullptr, std::min(chunk_capacity, store.size() - first)};
-    for (std::size_t column = 0; column < store.width(); ++column)
-        rows.columns.push_back(from_row(store.column(column), first));
-    return rows;
-}
-
 }  // namespace
 
 join_table::join_table(keyed_layout const& layout, bool keeps_null_keys)
@@ -69,7 +61,7 @@ std::size_t join_table::peak_bytes() const {
 void join_table::replay(function_ref<void(keyed_chunk const&)> take) const {
     std::vector<std::uint64_t> hashes;
     for (std::size_t first = 0; first < keys_.size(); first += chunk_capacity) {
-        chunk const keys = chunk_of_store(keys_, first), rows = chunk_of_store(rows_, first);
+        chunk const keys = keys_.chunk_at(first), rows = rows_.chunk_at(first);
         hash_keys(keys.columns, *key_types_, keys, hashes);
         take({rows, keys.columns, hashes});
     }
@@ -172,8 +164,8 @@ void join_table::seal_hashed() {
     });
 }
 
-void join_table::probe(std::span<column_vector const> keys, chunk const& rows, probe_hits& hits) {
-    chunk const keyed = without_null_keys(keys, rows, selection_);
+void join_table::probe(std::span<column_vector const> keys, chunk const& rows, probe_hits& hits) const {
+    chunk const keyed = without_null_keys(keys, rows, hits.selection);
     hits.count = 0;
     if (keyed.count == 0) return;
     if (hits.rows.size() < keyed.count) {
@@ -181,24 +173,24 @@ void join_table::probe(std::span<column_vector const> keys, chunk const& rows, p
         hits.begin.resize(keyed.count);
         hits.end.resize(keyed.count);
     }
-    probe_keys_ = keys;
+    hits.keys = keys;
     if (!has_integer_key_) {
-        hash_keys(keys, *key_types_, keyed, computed_words_);
+        hash_keys(keys, *key_types_, keyed, hits.computed_words);
     } else if (!keys.front().is_narrow()) {
-        if (computed_words_.size() < keyed.extent()) computed_words_.resize(keyed.extent());
+        if (hits.computed_words.size() < keyed.extent()) hits.computed_words.resize(keyed.extent());
         detail::each_row(keyed.selection, keyed.count, [&](std::size_t row) {
-            computed_words_[row] = static_cast<std::uint64_t>(integer_at(keys.front(), row));
+            hits.computed_words[row] = static_cast<std::uint64_t>(integer_at(keys.front(), row));
         });
     }
-    probe_words_ = has_integer_key_ && keys.front().is_narrow()
-                       ? reinterpret_cast<std::uint64_t const*>(keys.front().words)
-                       : computed_words_.data();
+    hits.words = has_integer_key_ && keys.front().is_narrow()
+                     ? reinterpret_cast<std::uint64_t const*>(keys.front().words)
+                     : hits.computed_words.data();
     if (is_ranked()) probe_ranked(keyed, hits);
     else probe_hashed(keyed, hits);
 }
 
 void join_table::probe_ranked(chunk const& rows, probe_hits& hits) const {
-    std::uint64_t const* const words = probe_words_;
+    std::uint64_t const* const words = hits.words;
     std::uint16_t* const found = hits.rows.data();
     std::size_t const count =
         select_if(rows, found, [words, bits = bits_.data(), origin = origin_, outside = outside_](std::size_t row) {
@@ -220,7 +212,7 @@ void join_table::probe_ranked(chunk const& rows, probe_hits& hits) const {
 
 void join_table::probe_hashed(chunk const& rows, probe_hits& hits) const {
     constexpr std::size_t cached_places = 1U << 15;
-    std::uint64_t const *const words = probe_words_, *const directory = directory_.data();
+    std::uint64_t const *const words = hits.words, *const directory = directory_.data();
     bool const is_large = directory_.size() > cached_places;
     if (is_large) {
         detail::each_row(rows.selection, rows.count,
@@ -242,14 +234,14 @@ void join_table::probe_hashed(chunk const& rows, probe_hits& hits) const {
     }
 }
 
-bool join_table::has_key_of(std::uint32_t stored, std::size_t row) const {
-    for (std::size_t k = 0; k < probe_keys_.size(); ++k) {
+bool join_table::has_key_of(std::uint32_t stored, std::span<column_vector const> keys, std::size_t row) const {
+    for (std::size_t k = 0; k < keys.size(); ++k) {
         column_vector const& own = keys_.column(k);
         if (physical_of(own.type.id) == physical::integer) {
-            if (own.words[stored] != integer_at(probe_keys_[k], row)) return false;
+            if (own.words[stored] != integer_at(keys[k], row)) return false;
             continue;
         }
-        datum const a = value_at(own, stored), b = value_at(probe_keys_[k], row);
+        datum const a = value_at(own, stored), b = value_at(keys[k], row);
         bool const has_same_bytes = physical_of(own.type.id) == physical::text && a.t == b.t;
         if (!has_same_bytes && compare(own.type.id, a, b) != 0) return false;
     }

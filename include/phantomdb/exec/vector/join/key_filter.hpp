@@ -31,11 +31,16 @@ public:
         for (std::int64_t const key : keys) words_[place_(key) / 64] |= std::uint64_t{1} << place_(key) % 64;
     }
 
-    /// Returns false once it has kept more than seven in eight of many rows.
-    bool pays() const { return seen_ < 16 * chunk_capacity || kept_ < seen_ - seen_ / 8; }
+    /// Each thread counts for itself what a filter has achieved.
+    struct yield {
+        std::uint64_t seen = 0, kept = 0;
+
+        /// Returns false once the filter has kept more than seven in eight of many rows.
+        bool pays() const { return seen < 16 * chunk_capacity || kept < seen - seen / 8; }
+    };
 
     /// Leaves the rows whose key may be in the bitmap. `selection` may be the unit's own.
-    void narrow(std::span<column_vector const> keys, chunk& unit, std::uint16_t* selection) {
+    void narrow(std::span<column_vector const> keys, chunk& unit, std::uint16_t* selection, yield& counts) const {
         column_vector const& key = keys[column_];
         auto const may_have = [place = place_, words = words_.data()](std::int64_t value) {
             std::uint64_t const bit = place(value);
@@ -46,8 +51,8 @@ public:
                 ? select_if(unit, selection, [=, values = key.words](std::size_t row) { return may_have(values[row]); })
                 : select_if(unit, selection,
                             [&](std::size_t row) { return !is_null_at(key, row) && may_have(integer_at(key, row)); });
-        seen_ += unit.count;
-        kept_ += kept;
+        counts.seen += unit.count;
+        counts.kept += kept;
         if (kept != unit.count) unit.selection = selection;
         unit.count = kept;
     }
@@ -66,7 +71,6 @@ private:
     std::size_t column_;
     bit_place place_{};
     std::vector<std::uint64_t> words_;
-    std::uint64_t seen_ = 0, kept_ = 0;
 };
 
 }  // namespace phantomdb::exec

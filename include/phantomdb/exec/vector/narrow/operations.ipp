@@ -250,37 +250,6 @@ vector_operation commuted(vector_operation comparison) {
     }
 }
 
-std::optional<word_range> words_satisfying(vector_operation comparison, column_vector const& constant, int scale) {
-    constexpr word_range no_word{INT64_MIN, INT64_MAX, true};
-    if (is_null_at(constant, 0)) return no_word;
-    // These are the nearest words on both sides of the constant. They are equal if it is a word.
-    int128 floor = constant.values->i, ceiling = floor;
-    if (scale >= 0) {
-        auto const operand = is_numeric_operand(constant) ? word_operand_of(constant) : std::nullopt;
-        if (!operand || std::abs(operand->scale - scale) > most_word_digits) return std::nullopt;
-        std::int64_t const power = word_power_of_ten(std::abs(operand->scale - scale)), word = operand->constant;
-        if (operand->scale <= scale) {
-            floor = ceiling = int128{word} * power;
-        } else {
-            floor = word / power - (word % power < 0 ? 1 : 0);
-            ceiling = word / power + (word % power > 0 ? 1 : 0);
-        }
-    }
-    int128 least = INT64_MIN, greatest = INT64_MAX;
-    switch (comparison) {
-        case vector_operation::less: greatest = ceiling - 1; break;
-        case vector_operation::less_equal: greatest = floor; break;
-        case vector_operation::greater: least = floor + 1; break;
-        case vector_operation::greater_equal: least = ceiling; break;
-        default: least = ceiling, greatest = floor;
-    }
-    least = std::max<int128>(least, INT64_MIN);
-    greatest = std::min<int128>(greatest, INT64_MAX);
-    bool const is_negated = comparison == vector_operation::not_equal;
-    if (least > greatest) return is_negated ? word_range() : no_word;
-    return word_range{static_cast<std::int64_t>(least), static_cast<std::int64_t>(greatest), is_negated};
-}
-
 std::optional<std::size_t> select_by(vector_operation operation, column_vector const& a, column_vector const& b,
                                      chunk const& rows, std::uint16_t* out, column_buffer& scratch) {
     if (is_comparison(operation)) return select_compared(operation, a, b, rows, out, scratch);

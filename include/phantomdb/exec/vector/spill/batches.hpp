@@ -17,7 +17,7 @@ public:
     };
 
     sorted_batch(recipe& shared, dynamic_context const& context, std::int64_t wanted_rows)
-        : order_(shared.order), encoder_(shared.types), rows_(context.spill(), wanted_rows) {}
+        : order_(shared.order), encoder_(shared.types), rows_(context.spill(), wanted_rows, context.shared.workers) {}
 
     void add(dynamic_context& context, chunk const& unit);
     /// Returns whether the output wants more rows.
