@@ -3,9 +3,9 @@
     tools/bench                    the database, about ten minutes; writes docs/benchmarks/database.md
     tools/bench storage            the stores below it, about half an hour; writes docs/benchmarks/storage.md
     tools/bench cluster            three nodes beside etcd, and shards, about fifteen minutes; writes docs/benchmarks/cluster.md
-    tools/bench analytics          TPC-H and everyday statements beside PostgreSQL and DuckDB; writes docs/benchmarks/analytics.md
+    tools/bench analytics          TPC-H, TPC-DS and everyday statements beside PostgreSQL and DuckDB; writes docs/benchmarks/analytics.md
     tools/bench joins              join orders against the best one
-    tools/bench typed              constant queries: TPC-H beside its SQL, TPC-C beside SQLite, and the client beside libpq
+    tools/bench typed              constant queries: TPC-H beside its SQL and DuckDB, TPC-C beside SQLite, and the client beside libpq
     tools/bench search             GIN, GiST, BM25 and B-tree plans beside PostgreSQL and Tantivy
     tools/bench large              loads, queries and updates that are much larger than the memory limit
     tools/bench plan               the planner's unit costs; these five have options of their own, see their --help

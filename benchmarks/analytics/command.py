@@ -44,7 +44,7 @@ def parse(words: list[str]) -> argparse.Namespace:
     joins.add_argument("--trees", action="store_true", help="prints phantomd's join tree and the best one, with true rows")
     joins.add_argument("--run", action="store_true", help="also runs the queries, and compares answers and true counts")
     add("plan", "The planner's unit costs, measured.", 9, "seek,sort_step")
-    add("typed", "Constant queries beside their SQL, SQLite and libpq.", 3, "tpch, tpcc, remote or 'q05,q1*'")
+    add("typed", "Constant queries beside their SQL, DuckDB, SQLite and libpq.", 3, "tpch, columnar, tpcc, remote or 'q05,q1*'")
     add("large", "Data much larger than a memory limit of 256 MB. It needs 30 GB of disk.", 3, "tpch, copy, cluster, growth or postgres")
     search = add("search", "Indexes and text search beside PostgreSQL and Tantivy.", 5, "queries, writes, ranking or statements")
     search.add_argument("--postgres", type=absolute, metavar="FOLDER", default=harness.POSTGRES_15, help="has PostgreSQL's programs")
@@ -90,7 +90,8 @@ def main(words: list[str], build: Callable[[pathlib.Path, str], None]) -> int:
     """Returns 1 if phantomd gave a wrong answer or none. `build` builds a target in a folder."""
     arguments = parse(words)
     if arguments.command == "typed":
-        for target in ("typed_tpch", "typed_tpcc", "typed_remote"):
+        targets = ["typed_tpch", "typed_tpch_columnar", "typed_tpcc", "typed_remote"]
+        for target in ["typed_tpch_columnar"] if arguments.only == "columnar" else targets:
             build(arguments.build, target)
     if not arguments.phantomd:
         build(arguments.build, "phantomd")

@@ -8,7 +8,7 @@ import pathlib
 import re
 from collections.abc import Callable
 
-from . import PROJECT, chart, everyday, packages, parallel, report, sections, tpcds, tpch
+from . import PROJECT, chart, everyday, mixed, packages, parallel, report, sections, tpcds, tpch
 from .column_stores import DUCKDB
 from .options import Options
 from .servers import COLUMNAR, PHANTOMD, POSTGRES, POSTGRES_SETTINGS
@@ -26,6 +26,14 @@ between the systems. A ratio is phantomd's time divided by the other's, so lower
 phantomd, which has [columnar tables](../guides/columnar-tables.md).
 
 {sections}
+
+## Targets that are not reached
+
+| Work | Target | Cause |
+|---|---|---|
+| Two threads against one | 1.7 times as fast | One thread fills each hash table, aggregates many groups, and runs filters that contain a subquery. |
+| The slowest TPC-DS query | At most 5 times DuckDB's time | Query 95 computes a whole self-join in a CTE, although the outer query needs only a few of its keys. The planner does not push those keys into the CTE. |
+| Loading columnar tables | At most 1.2 times DuckDB's time | Each row is parsed, checked against the primary key and written as a row before it becomes part of a column group. The profile is flat. |
 
 ## Method
 
@@ -53,7 +61,7 @@ phantomd, which has [columnar tables](../guides/columnar-tables.md).
 
 | Command | What it measures |
 |---|---|
-| `tools/bench analytics` | This page. `--only` with `tpch`, `parallel`, `tpcds` or `speed` rewrites only those sections. `--only q05,ds14,cursor` prints single statements. |
+| `tools/bench analytics` | This page. `--only` with `tpch`, `parallel`, `mixed`, `tpcds` or `speed` rewrites only those sections. `--only q05,ds14,cursor` prints single statements. |
 | `tools/bench joins --job FOLDER --complex FOLDER` | [Join order quality](other.md#join-order), on the queries of the Join Order Benchmark and JOB-Complex |
 | `tools/bench plan` | The planner's unit costs in nanoseconds, next to the values that it uses |
 
@@ -75,6 +83,7 @@ def all_parts(scale: float) -> dict[str, Part]:
     return {
         "tpch": Part("TPC-H", tpch.NAMES, tpch.measure, sections.tpch_text),
         "parallel": Part("Parallel queries", list(parallel.QUERIES), parallel.measure, sections.parallel_text),
+        "mixed": Part("Transactions beside reports", [mixed.NAME], mixed.measure, mixed.text),
         "tpcds": Part("TPC-DS", tpcds.NAMES, tpcds.measure, sections.tpcds_text),
         "speed": Part("Everyday statements", list(everyday.cases(scale)), everyday.measure, sections.everyday_text),
     }

@@ -46,9 +46,13 @@ PRIMARY_KEYS = {
 DUCKDB_SETTINGS = ["default_null_order='postgres'", "integer_division=true"]
 
 
+def folder_of(options: Options) -> pathlib.Path:
+    return options.folder / f"tpcds-{options.scale:g}"
+
+
 def prepare(options: Options) -> tuple[Dataset, dict[str, str]]:
     """Returns the data and the query texts by their NAMES. Generates both unless an earlier run has. Raises Missing."""
-    folder = options.folder / f"tpcds-{options.scale:g}"
+    folder = folder_of(options)
     if not (folder / "export.json").exists():
         python = packages.install(options.build, *packages.TPCDS, name="tpcds") / "bin/python"
         say(f"generating {folder.name}")

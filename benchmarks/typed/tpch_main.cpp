@@ -1,5 +1,7 @@
 // typed_tpch FOLDER ROUNDS [QUERY...]: runs TPC-H as constants and as SQL text in turns, and compares rows and times.
 // FOLDER has a CSV file for each table and the texts q01.sql to q22.sql; `tools/bench typed` makes them.
+//
+// With 0 rounds it reads the names of queries from its input, and prints the processor seconds of each constant.
 #include <phantomdb/sql.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -8,6 +10,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <iterator>
 #include <set>
 
@@ -60,10 +63,28 @@ text_rows ask(pdb::connection& sql, std::string const& text) {
     return rows;
 }
 
+std::string text_of(std::filesystem::path const& folder, std::string const& name) {
+    std::ifstream file(folder / (name + ".sql"));
+    return {std::istreambuf_iterator<char>(file), {}};
+}
+
+int serve(std::vector<bench::tpch::typed_query> const& queries, bench::tpch::database const& db, pdb::connection& sql,
+          std::filesystem::path const& folder) {
+    std::set<std::string> checked;
+    for (std::string name; std::getline(std::cin, name);) {
+        bench::tpch::typed_query const& query = queries.at(std::stoul(name.substr(1)) - 1);
+        if (checked.insert(name).second && !std::ranges::is_permutation(query.run(db), ask(sql, text_of(folder, name))))
+            throw std::runtime_error(name + " has other rows than its SQL");
+        std::cout << bench::processor_s([&] { query.run(db); }) << '\n' << std::flush;
+    }
+    return 0;
+}
+
 int run(std::filesystem::path const& folder, int rounds, std::set<std::string> const& only) {
     pdb::sql::instance_options options;
-    options.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}};
-    auto const data = pdb::instance::open(folder / "typed", options);
+    options.settings = {{"shared_buffers", "3GB"}, {"fsync", "off"}, {"max_parallel_workers_per_gather", "0"}};
+    bool const is_columnar = std::is_same_v<bench::tpch::table_engine, pdb::engine::columnar>;
+    auto const data = pdb::instance::open(folder / (is_columnar ? "typed_columnar" : "typed"), options);
     bench::tpch::database db(data);
     pdb::connection sql(data);
     [&]<class... Tables>(pdb::type_list<Tables...>) {
@@ -73,6 +94,7 @@ int run(std::filesystem::path const& folder, int rounds, std::set<std::string> c
     auto queries = bench::tpch::first_queries();
     std::ranges::copy(bench::tpch::middle_queries(), std::back_inserter(queries));
     std::ranges::copy(bench::tpch::last_queries(), std::back_inserter(queries));
+    if (rounds == 0) return serve(queries, db, sql, folder);
     double log_sum = 0;
     int count = 0, wrong = 0;
     std::printf("| Query | Constant (ms) | SQL (ms) | Ratio |\n|---|---:|---:|---:|\n");
@@ -80,8 +102,7 @@ int run(std::filesystem::path const& folder, int rounds, std::set<std::string> c
         std::string const name = (i < 9 ? "q0" : "q") + std::to_string(i + 1);
         if (!only.empty() && !only.contains(name)) continue;
         if (!only.empty()) std::fputs(queries[i].explain().c_str(), stderr);
-        std::ifstream file(folder / (name + ".sql"));
-        std::string const text(std::istreambuf_iterator<char>(file), {});
+        std::string const text = text_of(folder, name);
         for (std::string const& line : only.empty() ? text_rows() : ask(sql, "explain " + text))
             std::fprintf(stderr, "%s\n", line.c_str());
         text_rows expected = ask(sql, text), rows;  // This run also fills the cache.
@@ -111,7 +132,7 @@ int run(std::filesystem::path const& folder, int rounds, std::set<std::string> c
 
 int main(int argc, char** argv) try {
     if (argc < 3) throw std::invalid_argument("usage: typed_tpch FOLDER ROUNDS [QUERY...]");
-    return run(std::filesystem::absolute(argv[1]), std::max(1, std::stoi(argv[2])), {argv + 3, argv + argc});
+    return run(std::filesystem::absolute(argv[1]), std::max(0, std::stoi(argv[2])), {argv + 3, argv + argc});
 } catch (std::exception const& failure) {
     std::fprintf(stderr, "%s\n", failure.what());
     return 2;

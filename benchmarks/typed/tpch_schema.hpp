@@ -69,16 +69,22 @@ struct lineitem_row {
     std::string l_shipinstruct, l_shipmode, l_comment;
 };
 
-using region = pdb::table<"region", region_row, pdb::primary_key<&region_row::r_regionkey>>;
-using nation = pdb::table<"nation", nation_row, pdb::primary_key<&nation_row::n_nationkey>>;
-using supplier = pdb::table<"supplier", supplier_row, pdb::primary_key<&supplier_row::s_suppkey>>;
-using customer = pdb::table<"customer", customer_row, pdb::primary_key<&customer_row::c_custkey>>;
-using part = pdb::table<"part", part_row, pdb::primary_key<&part_row::p_partkey>>;
-using partsupp =
-    pdb::table<"partsupp", partsupp_row, pdb::primary_key<&partsupp_row::ps_partkey, &partsupp_row::ps_suppkey>>;
-using orders = pdb::table<"orders", orders_row, pdb::primary_key<&orders_row::o_orderkey>>;
-using lineitem =
-    pdb::table<"lineitem", lineitem_row, pdb::primary_key<&lineitem_row::l_orderkey, &lineitem_row::l_linenumber>>;
+#ifdef TPCH_COLUMNAR
+using table_engine = pdb::engine::columnar;
+#else
+using table_engine = pdb::engine::btree;
+#endif
+
+using region = pdb::table<"region", region_row, pdb::primary_key<&region_row::r_regionkey>, table_engine>;
+using nation = pdb::table<"nation", nation_row, pdb::primary_key<&nation_row::n_nationkey>, table_engine>;
+using supplier = pdb::table<"supplier", supplier_row, pdb::primary_key<&supplier_row::s_suppkey>, table_engine>;
+using customer = pdb::table<"customer", customer_row, pdb::primary_key<&customer_row::c_custkey>, table_engine>;
+using part = pdb::table<"part", part_row, pdb::primary_key<&part_row::p_partkey>, table_engine>;
+using partsupp = pdb::table<"partsupp", partsupp_row,
+                            pdb::primary_key<&partsupp_row::ps_partkey, &partsupp_row::ps_suppkey>, table_engine>;
+using orders = pdb::table<"orders", orders_row, pdb::primary_key<&orders_row::o_orderkey>, table_engine>;
+using lineitem = pdb::table<"lineitem", lineitem_row,
+                            pdb::primary_key<&lineitem_row::l_orderkey, &lineitem_row::l_linenumber>, table_engine>;
 using database = pdb::database<pdb::schema_of<region, nation, supplier, customer, part, partsupp, orders, lineitem>>;
 
 // NOLINTBEGIN(bugprone-macro-parentheses)
