@@ -144,6 +144,16 @@ TEST_CASE("readers get the column groups of a checkpoint without waiting for ano
     CHECK(batch.count == 500);
 }
 
+TEST_CASE("a move does not go on while an engine has a batch that was not published") {
+    sim::environment world;
+    store_type store(world, "db", small());
+    record(store, {5, engine::btree, engine::btree, engine::lsm, nullptr}, 1);
+    write_batch rows;
+    rows.put(object_prefix(5) + "row", "unpublished");
+    store.add(rows, 2);
+    CHECK_THROWS_AS(store.copy_piece(5, object_prefix(5), 64), error);
+}
+
 TEST_CASE("an engine that has lost the last of a move is refused") {
     sim::environment const world = moved_to(engine::lsm);
     CHECK_FALSE(is_refused(world.restarted()));

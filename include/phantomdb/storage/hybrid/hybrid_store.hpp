@@ -228,6 +228,7 @@ public:
     std::optional<std::string> copy_piece(std::uint32_t object, std::string const& from, std::size_t rows) {
         route const* const r = known_->find(object);
         if (r == nullptr || !r->moving_to) return std::nullopt;  // dropped meanwhile
+        refuse_after_failed_batch();
         std::string const end = object_end(object);
         std::string next;
         write_batch piece;
@@ -249,8 +250,7 @@ public:
     }
     /// Puts rows that are in no log, visible at once, as if the last batch had written them. `make_durable` keeps them. Counts as `apply`.
     void put_unlogged(write_batch const& rows) {
-        if (has_engines() && (lsm_->applied() > applied() || hash_->applied() > applied()))
-            throw error(errc::io_error, "the store has failed in the middle of a commit");
+        refuse_after_failed_batch();
         parts made;
         auto const put = [&](std::string_view key, std::string_view value) {
             place(key, 0, made, [&](write_batch& part) { part.put(key, value); });
@@ -352,6 +352,12 @@ private:
             [&](std::string_view key) { found |= codec::object_of_engine_record(key).has_value(); },
             [](std::string_view, std::string_view) {});
         return found;
+    }
+
+    /// A write at the last published LSN would make an engine's part of a failed batch look published.
+    void refuse_after_failed_batch() const {
+        if (has_engines() && (lsm_->applied() > applied() || hash_->applied() > applied()))
+            throw error(errc::io_error, "the store has failed in the middle of a commit");
     }
 
     void take_back() noexcept {
