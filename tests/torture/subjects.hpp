@@ -1,6 +1,7 @@
 /// @file Lists the databases that are tortured. A new store is one more line.
 #pragma once
 
+#include "columnar_database.hpp"
 #include "database.hpp"
 
 #include <phantomdb/storage/engines.hpp>
@@ -23,6 +24,7 @@ inline std::vector<subject> const& subjects() {
             "spilling"),
         subject_of<store_database<storage::btree_store<environment>>>("btree"),
         subject_of<store_database<storage::lsm_store<environment>>>("lsm"),
+        subject_of<columnar_database>("columnar"),
         subject_of<log_database<>>("log"),
     };
     return all;
