@@ -67,6 +67,9 @@ class Parallel(stage.Stage):
                 template = chance.choice(queries.ONE_TABLE + queries.JOINS)
                 query = queries.expand(template, "ab" if template in queries.JOINS else "a", chance)
                 expected, seen = serial(query), forced(query)
+                # A scan below a grouping may return the rows that are not in vectors later, at the end of its morsel.
+                if "access method" in step and "group by" in query:
+                    expected, seen = sorted(expected), sorted(seen)
                 # Within one chunk the expressions take turns, and the chunks end elsewhere.
                 if expected not in queries.ARITHMETIC_ERRORS or seen not in queries.ARITHMETIC_ERRORS:
                     self.assertTrue(seen == expected, query)
