@@ -143,8 +143,7 @@ public:
         bool more = main_.maintain();
         if (lsm_ != nullptr) more = lsm_->maintain() || more;
         if (hash_ != nullptr) more = hash_->maintain() || more;
-        publish_lsm_files();
-        return more;
+        return publish_lsm_files() || more;  // The replaced files can go in the next call.
     }
     /// Gives back all that can be given back in the engine that holds `object` where that goes on too slowly by itself; `step()` is
     /// called now and then, and may throw. Counts as `maintain`.
@@ -477,17 +476,20 @@ private:
 
     /// Gives later readers the files that flushes and merges have written since the last batch. Until the next batch, they
     /// would otherwise read a columnar table as rows, and keep its flushed memtables. Any thread may call it.
-    void publish_lsm_files() {
+    /// Returns whether there were such files.
+    bool publish_lsm_files() {
         if constexpr (requires { lsm_->snapshot().is_rewrite_of(lsm_->snapshot()); }) {
-            if (lsm_ == nullptr || !composed_.load(std::memory_order_seq_cst)) return;
+            if (lsm_ == nullptr || !composed_.load(std::memory_order_seq_cst)) return false;
             snapshot_type replaced;  // It may free much memory, so it outlives the lock.
             std::lock_guard const hold(current_mutex_);
             auto newest = lsm_->snapshot();
-            if (current_.others() == nullptr || !newest.is_rewrite_of(*current_.others()->lsm)) return;
+            if (current_.others() == nullptr || !newest.is_rewrite_of(*current_.others()->lsm)) return false;
             auto others = std::make_shared<elsewhere<Lsm, Hash>>(*current_.others());
             others->lsm.emplace(std::move(newest));
             replaced = std::exchange(current_, current_.with_others(std::move(others)));
+            return true;
         }
+        return false;
     }
 
     /// Puts the newest snapshots of the engines together, in `others` where not all is in the main one. With the lock, or before
