@@ -122,7 +122,7 @@ function(phantomdb_add_tool name)
 endfunction()
 if(PHANTOMDB_TOOLS)
     phantomdb_add_tool(phantomd CLI11::CLI11 PkgConfig::phantomdb_libpq)
-    phantomdb_add_tool(phantomsql CLI11::CLI11 PkgConfig::phantomdb_libedit PkgConfig::phantomdb_libpq)
+    phantomdb_add_tool(phantomsql CLI11::CLI11 PkgConfig::phantomdb_libedit PkgConfig::phantomdb_libpq PkgConfig::phantomdb_xlsxwriter)
     if(PHANTOMDB_BUILD_ONCE)  # CMake's own unity build would write absolute paths, which ccache cannot share between clones.
         set(units "")
         foreach(initials a-c d-h i-q r-z)

@@ -35,4 +35,5 @@ if(PHANTOMDB_TESTS AND PHANTOMDB_SQL AND NOT (PHANTOMDB_TOOLS AND PHANTOMDB_CLIE
 endif()
 
 set(sql_dependencies PkgConfig::phantomdb_crypt PgQuery::PgQuery Boost::json OpenSSL::Crypto OpenSSL::SSL ICU::i18n ICU::uc fmt::fmt
-                     Stemmer::Stemmer spdlog::spdlog)
+                     Stemmer::Stemmer spdlog::spdlog PkgConfig::phantomdb_zlib PkgConfig::phantomdb_zip PkgConfig::phantomdb_expat
+                     PkgConfig::phantomdb_snappy PkgConfig::phantomdb_brotli PkgConfig::phantomdb_sqlite)
