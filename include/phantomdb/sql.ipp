@@ -60,6 +60,7 @@
 #include <phantomdb/exec/vector/spill/external_join.ipp>
 #include <phantomdb/exec/vector/spill/set_filter.ipp>
 #include <phantomdb/exec/vector/spill/window_run.ipp>
+#include <phantomdb/formats/path_patterns.ipp>
 #include <phantomdb/functions/arithmetic.ipp>
 #include <phantomdb/functions/arrays.ipp>
 #include <phantomdb/functions/bytes.ipp>
@@ -273,6 +274,9 @@
 #include <phantomdb/sql/estimation/sample_evaluator.ipp>
 #include <phantomdb/sql/estimation/table_estimator.ipp>
 #include <phantomdb/sql/estimation/table_statistics.ipp>
+#include <phantomdb/sql/files/bind.ipp>
+#include <phantomdb/sql/files/file_set.ipp>
+#include <phantomdb/sql/files/session_files.ipp>
 #include <phantomdb/sql/import/column_group.ipp>
 #include <phantomdb/sql/import/column_profile.ipp>
 #include <phantomdb/sql/import/csv_rows.ipp>

@@ -15,11 +15,13 @@ struct predefined_role {
 };
 inline constexpr schema::object_id monitor_role = 3373, read_all_settings_role = 3374, read_all_stats_role = 3375;
 inline constexpr schema::object_id signal_backend_role = 4200, read_all_data_role = 6181, write_all_data_role = 6182;
+inline constexpr schema::object_id read_server_files_role = 4569;
 /// These roles are not stored, and so cannot be changed.
 inline constexpr predefined_role predefined_roles[] = {{monitor_role, "pg_monitor"},
                                                        {read_all_settings_role, "pg_read_all_settings"},
                                                        {read_all_stats_role, "pg_read_all_stats"},
                                                        {signal_backend_role, "pg_signal_backend"},
+                                                       {read_server_files_role, "pg_read_server_files"},
                                                        {read_all_data_role, "pg_read_all_data"},
                                                        {write_all_data_role, "pg_write_all_data"}};
 

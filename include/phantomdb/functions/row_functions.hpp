@@ -275,4 +275,9 @@ inline void routine_rows(call_context& context, call_arguments const& arguments,
     context.services->routine_rows({arguments.values, arguments.size()}, emit);
 }
 
+inline void file_rows(call_context& context, call_arguments const& arguments, row_emitter const& emit) {
+    if (!context.services) raise(errc::feature_not_supported, "the function requires a SQL session");
+    context.services->file_rows(context, {arguments.values, arguments.size()}, emit);
+}
+
 }  // namespace phantomdb::exec::rows

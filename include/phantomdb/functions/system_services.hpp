@@ -38,6 +38,12 @@ public:
         raise(errc::feature_not_supported, "function phantom.changes needs a SQL session to run in");
     }
 
+    /// The same for `read_csv`, `read_json` and `read_parquet`.
+    virtual void file_rows(call_context&, std::span<nullable_datum const>,
+                           std::function<bool(std::span<nullable_datum const>)> const&) {
+        raise(errc::feature_not_supported, "the function requires a SQL session");
+    }
+
     /// The same for the functions of replication slots.
     virtual void slot_rows(function_id, std::span<nullable_datum const>,
                            std::function<bool(std::span<nullable_datum const>)> const&) {

@@ -101,7 +101,7 @@ protected:
         });
         switch (r.kind) {
             case relation_kind::values: rows = r.width == 0 ? 1 : r.expressions.count / r.width; break;
-            case relation_kind::function_scan: rows = 100; break;
+            case relation_kind::function_scan: rows = r.detail > 0 ? r.detail : 100; break;
             case relation_kind::working:
                 rows = 100;
                 for (domain_size const& domain : domains) rows = domain.detail == r.detail ? domain.rows : rows;

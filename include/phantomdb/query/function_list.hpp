@@ -591,6 +591,7 @@
     X(changes_limited, "phantom.changes", (text, text, int8), jsonb, nonstrict | returns_set | volatile_) \
     PHANTOMDB_SLOT_ROW_FUNCTIONS(X)                                           \
     X(routine_rows, "phantom.routine_rows", (any), text, variadic | nonstrict | returns_set | volatile_) \
+    X(file_rows, "phantom.file_rows", (any), text, variadic | nonstrict | returns_set | volatile_) \
     X(phantomdb_check, "phantomdb_check", (), text, returns_set | volatile_)
 
 /// Every family in the order of `function_id`. `exec` keeps one table of kernels a family.

@@ -142,6 +142,7 @@ enum class relation_kind : std::uint8_t {
     values,         ///< `expressions`: row after row, `width` each; a parameter that is a list stands for a row a value
                     ///< In a typed query, `width` 0 stands for the objects that the caller inserts.
     function_scan,  ///< `expressions`: calls of set-returning functions, side by side: nulls after the end of shorter ones
+                    ///< A positive `detail` is the number of rows.
     filter,         ///< `left`; `expressions`: conjuncts
     project,        ///< `left`; `expressions`: the columns of `source`
     join,           ///< `left`, `right`, `join`; `expressions`: conjuncts of ON

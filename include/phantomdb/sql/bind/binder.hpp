@@ -36,6 +36,9 @@ struct new_name {
     std::string qualifier = {};
 };
 
+class file_opener;  // sql/bind/file_scan.hpp
+struct file_scan;
+
 /// What binding depends on besides the statement.
 struct bind_context {
     name_space names;
@@ -62,6 +65,8 @@ struct bind_context {
     schema::object_id policy_role = 0;
     bool refuses_policies = false;       ///< `row_security` is off.
     bool ignores_view_triggers = false;  ///< A change of a view binds only if the view is automatically updatable.
+    /// Opens the files of `read_csv` and related functions. It is null for stored definitions, which cannot read files.
+    file_opener* files = nullptr;
 };
 
 /// What a name of the statement's text stands for, wherever its tables get other columns.
@@ -135,6 +140,7 @@ struct bound_statement {
     std::vector<schema::object_id> casts;   ///< The statement uses these casts of the catalog.
     bool changes_descriptions = false;      ///< UPDATE or DELETE of pg_description: sql/define/descriptions.hpp runs it
     std::vector<document_request> document_requests;
+    std::vector<std::shared_ptr<file_scan>> file_scans;  ///< Their files stay open as long as the statement lives.
 };
 
 /// Binds a statement. `text` is the script the parse tree came from, for positions; may be empty.

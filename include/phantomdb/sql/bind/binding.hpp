@@ -299,6 +299,7 @@ private:
     // sql/documents/bind.ipp
     ast statement_;  ///< the outermost one
     std::optional<from_item> from_collection(ast item);
+    std::optional<from_item> from_files(ast item);
     bound_rows collection_rows(document_request request, std::vector<node> const& operands, bool runs_apart);
 
     // bind_names

@@ -95,7 +95,7 @@ node binding::call(std::string_view name, std::vector<node> operands, std::int64
     std::vector<type_id> types;
     for (node operand : operands) types.push_back(type(operand));
     auto found = query::resolve_in_sql<function_id>(name, types);
-    if (found && (found.id == function_id::in_domain || calls_routine(found.id)))
+    if (found && (found.id == function_id::in_domain || found.id == function_id::file_rows || calls_routine(found.id)))
         no_such_function(name, operands, location, false);  // casts call it
     if (!found && operands.size() == 1 && explicit_call) {
         if (auto to = find_type(name); to && *to != type_id::void_) {

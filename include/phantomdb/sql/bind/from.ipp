@@ -41,6 +41,7 @@ binding::from_item binding::from_element(ast item) {
     if (item.is("RangeSubselect")) return from_subquery(item);
     if (auto inlined = item.is("RangeFunction") ? from_inline_function(item) : std::nullopt) return std::move(*inlined);
     if (auto rows = item.is("RangeFunction") ? from_collection(item) : std::nullopt) return std::move(*rows);
+    if (auto rows = item.is("RangeFunction") ? from_files(item) : std::nullopt) return std::move(*rows);
     if (item.is("RangeFunction")) return from_function(item);
     if (item.is("JoinExpr")) return from_join(item);
     if (item.is("RangeTableSample")) return from_sample(item);

@@ -11,6 +11,7 @@
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/estimation/join_sampler.hpp>
 #include <phantomdb/sql/estimation/table_estimator.hpp>
+#include <phantomdb/sql/files/session_files.hpp>
 #include <phantomdb/sql/index/bm25_binding.hpp>
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -264,10 +265,11 @@ void prepared_statement::promise(compiled_query const& made) {
 
 namespace {
 
-bind_context binding_to_run(session_core const& session, prepared_statement const& prepared) {
+bind_context binding_to_run(session_core& session, prepared_statement const& prepared) {
     bind_context context = session.binding();
     if (!prepared.reads_all_rows) context.policy_role = session.role;
     context.refuses_policies = !session.settings.active().row_security;
+    context.files = &session_files::of(session);
     return context;
 }
 
@@ -301,6 +303,7 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     made->statistics_version = session.shared.statistics.version(session.shared.shard->changes());
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
     bm25_binder(made->bound).run();
+    mark_read_file_columns(made->bound);
     made->bound.catalog_version = session.catalog().version();
     if (session.routines.innermost != nullptr &&
         std::ranges::count(made->bound.columns, 0, &result_column::table_column) > 0) {
@@ -348,6 +351,7 @@ std::shared_ptr<compiled_query const> compile_for_values(session_core& session, 
     context.values = context.parameter_values = parameters;
     query->bound = sql::bind(prepared.node(), prepared.text(), context);
     bm25_binder(query->bound).run();
+    mark_read_file_columns(query->bound);
     add_plan(session, *query, parameters);
     return query;
 }

@@ -5,6 +5,7 @@
 ///     run(file.copy_statement("people"));               // and feed it with file.next_rows(piece)
 #pragma once
 
+#include <phantomdb/formats/table_reader.hpp>
 #include <phantomdb/sql/import/options.hpp>
 
 #include <cstddef>
@@ -65,12 +66,17 @@ public:
     /// Replaces `piece` with the next rows for `copy_statement`, about 64 KB. False when all were given.
     bool next_rows(std::string& piece);
 
+    /// Returns an independent reader of the rows, which must not outlive this. Its columns are those of `layout`.
+    /// The import must be for a new table.
+    std::unique_ptr<formats::table_reader> reader() const;
+
     /// The line of the file in which a row begins, both from 1: errors of COPY count rows. Reads the file again. 0: no such row.
     std::size_t line_of_row(std::size_t row) const;
 
 private:
     struct state;
     class table_reader;
+    class value_reader;
     explicit file_import(std::unique_ptr<state> file);
 
     std::unique_ptr<state> state_;

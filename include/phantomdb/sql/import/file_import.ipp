@@ -1,10 +1,13 @@
 #pragma once
 
+#include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/functions/bytes.hpp>
+#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/import/column_group.hpp>
 #include <phantomdb/sql/import/file_import.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
+#include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
 #include <map>
@@ -300,6 +303,50 @@ private:
     std::vector<std::set<importing::value_reading>> proven_;  ///< What each file shows by itself.
     std::vector<import_column> columns_;                      ///< The columns of all files, in order of appearance.
 };
+
+/// Parses the values that COPY would get.
+class file_import::value_reader final : public formats::table_reader {
+public:
+    explicit value_reader(state const& file)
+        : file_(&file),
+          reader_(file.source.from_start),
+          wanted_(file.loaded.size(), true),
+          values_(file.loaded.size()) {
+        for (import_column const& column : file.layout.columns) {
+            parsed_script const script = parse("SELECT NULL::" + column.type);
+            ast const cast = script.statements().front().node.list("targetList").front()["val"];
+            columns_.push_back({column.name, type_of(cast["typeName"], script.text())});
+        }
+    }
+
+    std::vector<formats::file_column> const& columns() const override { return columns_; }
+    std::uint64_t row_count() const override { return file_->layout.rows; }
+    void rewind(std::vector<bool> const& wanted) override {
+        wanted_ = wanted;
+        reader_ = file_->source.from_start;
+    }
+    std::span<nullable_datum const> next_row() override {
+        if (!reader_(row_)) return {};
+        memory_.reset();
+        for (std::size_t c = 0; c < values_.size(); ++c) {
+            std::size_t const f = file_->loaded[c];
+            auto const text = wanted_[c] ? file_->profiles[f].convert(row_.fields[f]) : std::nullopt;
+            values_[c] = text ? parse_text(columns_[c].type, memory_.copy(*text), memory_, {}) : nullable_datum{};
+        }
+        return values_;
+    }
+
+private:
+    state const* file_;
+    importing::row_reader reader_;
+    importing::file_row row_;
+    std::vector<formats::file_column> columns_;
+    std::vector<bool> wanted_;
+    std::vector<nullable_datum> values_;
+    arena memory_;
+};
+
+std::unique_ptr<formats::table_reader> file_import::reader() const { return std::make_unique<value_reader>(*state_); }
 
 file_import::file_import(std::unique_ptr<state> file) : state_(std::move(file)) {}
 

@@ -37,6 +37,8 @@ namespace debug {
 class debugger;
 }  // namespace debug
 
+class session_files;
+
 /// Adds the session's own state to a savepoint of the transaction.
 struct savepoint : transaction_context::savepoint {
     std::string name;
@@ -137,6 +139,7 @@ public:
     monitor::session_watch watch{*this};
     monitor::session_audit audit{*this};
     std::shared_ptr<debug::debugger> debugger;  ///< of the last phantom.debug; null: none
+    std::shared_ptr<session_files> files;       ///< `session_files::of` creates it on first use.
     bool is_debugged = false;                   ///< this session runs the statement of another one's debugger
 
     std::atomic<bool> cancelled{false};  ///< `cancel`, as kernels look at it
@@ -179,6 +182,8 @@ public:
     bool query_rows(std::string_view text, std::span<type_id const> columns, row_visitor const& visit) override;
     void send_notice(error const& report) override;
     void feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
+                   std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+    void file_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
                    std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     void slot_rows(function_id which, std::span<nullable_datum const> arguments,
                    std::function<bool(std::span<nullable_datum const>)> const& emit) override;

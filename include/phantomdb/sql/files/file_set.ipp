@@ -1,0 +1,111 @@
+#pragma once
+
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/formats/path_patterns.hpp>
+#include <phantomdb/sql/files/file_set.hpp>
+#include <phantomdb/value/text_io.hpp>
+
+#include <algorithm>
+#include <fstream>
+#include <utility>
+
+namespace phantomdb::sql {
+
+std::vector<file_version> find_files(std::span<std::string const> patterns, function_ref<void()> check_cancelled) {
+    std::vector<file_version> files;
+    for (std::string const& pattern : patterns) {
+        std::vector<std::string> const paths = formats::matching_files(pattern, check_cancelled);
+        if (paths.empty()) throw error(errc::undefined_file, "no file matches \"" + pattern + "\"");
+        for (std::string const& path : paths) {
+            check_utf8(path);
+            std::error_code failure;
+            if (!std::filesystem::is_regular_file(path, failure)) {
+                throw error(errc::wrong_object_type, "\"" + path + "\" is not a regular file")
+                    .with_hint("To read the files of a directory, write a pattern such as 'sales/*.csv'.");
+            }
+            // If the file has vanished, opening it reports that.
+            files.push_back(
+                {path, std::filesystem::file_size(path, failure), std::filesystem::last_write_time(path, failure)});
+        }
+    }
+    return files;
+}
+
+file_set::file_set(file_request request, std::vector<file_version> files, function_ref<void()> check_cancelled)
+    : request_(std::move(request)), files_(std::move(files)) {
+    import_options options;
+    options.set("format=" + request_.format);
+    for (std::string const& option : request_.options) options.set(option);
+    std::vector<import_source> sources;
+    for (file_version const& file : files_) {
+        check_cancelled();
+        std::string& bytes = contents_.emplace_back(file.size, '\0');
+        if (!std::ifstream(file.path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(bytes.size())))
+            throw error(errc::io_error, "could not read file \"" + file.path + "\"");
+        sources.push_back({file.path, bytes, options});
+    }
+    imports_ = file_import::for_one_table(sources);
+    for (file_import const& import : imports_) {
+        auto const reader = import.reader();
+        for (formats::file_column const& column : reader->columns()) {
+            if (std::ranges::count(columns_, column.name, &formats::file_column::name) == 0) columns_.push_back(column);
+        }
+    }
+    if (request_.name_column.empty()) return;
+    if (std::ranges::count(columns_, request_.name_column, &formats::file_column::name) != 0) {
+        throw error(errc::duplicate_column, "the files already have a column \"" + request_.name_column + "\"")
+            .with_hint("Choose another name, as in filename => 'source_file'.");
+    }
+    columns_.push_back({request_.name_column, {type_id::text}});
+}
+
+std::uint64_t file_set::row_count() const {
+    std::uint64_t rows = 0;
+    for (file_import const& import : imports_) rows += import.layout().rows;
+    return rows;
+}
+
+std::vector<std::string> file_set::notes() const {
+    std::vector<std::string> notes;
+    for (std::size_t file = 0; file < imports_.size(); ++file) {
+        for (std::string const& note : imports_[file].layout().notes) notes.push_back(files_[file].path + ": " + note);
+    }
+    return notes;
+}
+
+void file_set::scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit) const {
+    for (std::size_t file = 0; file < imports_.size(); ++file) {
+        if (!scan_file(file, wanted, emit)) return;
+    }
+}
+
+bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted,
+                         function_ref<bool(std::span<nullable_datum const>)> emit) const {
+    auto const reader = imports_[file].reader();
+    std::vector<std::pair<std::size_t, std::size_t>> places;  // Each has a column of the file and one of the set.
+    std::vector<bool> wanted_in_file;
+    for (formats::file_column const& column : reader->columns()) {
+        auto const place = static_cast<std::size_t>(
+            std::ranges::find(columns_, column.name, &formats::file_column::name) - columns_.begin());
+        if (wanted[place]) places.emplace_back(wanted_in_file.size(), place);
+        wanted_in_file.push_back(wanted[place]);
+    }
+    reader->rewind(wanted_in_file);
+    std::vector<nullable_datum> row(columns_.size());
+    if (!request_.name_column.empty() && wanted.back()) row.back() = datum{std::string_view(files_[file].path)};
+    auto const next_row = [&] {
+        try {
+            return reader->next_row();
+        } catch (error& failure) {
+            failure.message = files_[file].path + ": " + failure.message;
+            throw;
+        }
+    };
+    for (auto values = next_row(); !values.empty(); values = next_row()) {
+        for (auto const& [from, to] : places) row[to] = values[from];
+        if (!emit(row)) return false;
+    }
+    return true;
+}
+
+}  // namespace phantomdb::sql

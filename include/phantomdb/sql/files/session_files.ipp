@@ -1,0 +1,71 @@
+#pragma once
+
+#include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/sql/files/file_set.hpp>
+#include <phantomdb/sql/files/session_files.hpp>
+#include <phantomdb/sql/session/core.hpp>
+
+#include <utility>
+
+namespace phantomdb::sql {
+
+session_files& session_files::of(session_core& session) {
+    if (!session.files) session.files = std::make_shared<session_files>(session);
+    return *session.files;
+}
+
+void session_files::require_privilege() const {
+    if (acts_for(session_->catalog(), session_->role, read_server_files_role)) return;
+    throw error(errc::insufficient_privilege,
+                "must be superuser or have privileges of the pg_read_server_files role to read files")
+        .with_hint("Anyone can load a file of the client with \\import or \\copy.");
+}
+
+std::shared_ptr<file_scan> session_files::open(file_request const& request) {
+    require_privilege();
+    auto const check_cancelled = [this] { session_->cancel.check(); };
+    std::vector<file_version> versions = find_files(request.patterns, check_cancelled);
+    auto scan = std::make_shared<file_scan>();
+    std::erase_if(scans_, [](auto const& entry) { return entry.second.expired(); });
+    for (auto const& entry : scans_) {
+        auto const earlier = entry.second.lock();
+        if (earlier && earlier->files->is_of(request, versions)) scan->files = earlier->files;
+    }
+    if (!scan->files) {
+        scan->files = std::make_shared<file_set>(request, std::move(versions), check_cancelled);
+        for (std::string& note : scan->files->notes())
+            session_->note(severity::notice, sqlstate{"00000"}, std::move(note));
+    }
+    scan->number = ++last_number_;
+    scan->columns = scan->files->columns();
+    scan->row_count = scan->files->row_count();
+    scan->wanted.assign(scan->columns.size(), true);
+    scans_[scan->number] = scan;
+    return scan;
+}
+
+std::shared_ptr<file_scan const> session_files::scan_to_run(std::int64_t number) const {
+    require_privilege();
+    auto const entry = scans_.find(number);
+    auto scan = entry == scans_.end() ? nullptr : entry->second.lock();
+    if (!scan) throw error(errc::feature_not_supported, "files can be read only by the session that opened them");
+    return scan;
+}
+
+void mark_read_file_columns(bound_statement const& statement) {
+    for (auto const& scan : statement.file_scans) {
+        scan->wanted.assign(scan->columns.size(), false);
+        for (query::expression const& part : statement.query.expressions) {
+            if (part.kind == query::expression_kind::column && part.source == scan->source)
+                scan->wanted[static_cast<std::size_t>(part.column)] = true;
+        }
+    }
+}
+
+void session_core::file_rows(exec::call_context& /*context*/, std::span<nullable_datum const> arguments,
+                             std::function<bool(std::span<nullable_datum const>)> const& emit) {
+    auto const scan = session_files::of(*this).scan_to_run(arguments[0].value.i);
+    scan->files->scan(scan->wanted, emit);
+}
+
+}  // namespace phantomdb::sql
