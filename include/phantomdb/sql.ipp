@@ -278,6 +278,7 @@
 #include <phantomdb/sql/files/file_set.ipp>
 #include <phantomdb/sql/files/session_files.ipp>
 #include <phantomdb/sql/import/column_group.ipp>
+#include <phantomdb/sql/import/column_names.ipp>
 #include <phantomdb/sql/import/column_profile.ipp>
 #include <phantomdb/sql/import/csv_rows.ipp>
 #include <phantomdb/sql/import/date_forms.ipp>
@@ -286,6 +287,7 @@
 #include <phantomdb/sql/import/json_rows.ipp>
 #include <phantomdb/sql/import/number_forms.ipp>
 #include <phantomdb/sql/import/options.ipp>
+#include <phantomdb/sql/import/text_table.ipp>
 #include <phantomdb/sql/index/planning.ipp>
 #include <phantomdb/sql/instance.ipp>
 #include <phantomdb/sql/large_objects/functions.ipp>

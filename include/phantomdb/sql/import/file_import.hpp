@@ -75,8 +75,6 @@ public:
 
 private:
     struct state;
-    class table_reader;
-    class value_reader;
     explicit file_import(std::unique_ptr<state> file);
 
     std::unique_ptr<state> state_;

@@ -1,0 +1,30 @@
+/// @file Defines how the headings of a file become the names of columns, in every format.
+#pragma once
+
+#include <phantomdb/sql/import/file_import.hpp>
+#include <phantomdb/sql/import/file_text.hpp>
+
+#include <string>
+#include <vector>
+
+namespace phantomdb::sql::importing {
+
+/// Returns a column with a unique name and no type for each heading.
+std::vector<import_column> new_columns(std::vector<std::string> const& headings, note_list& notes);
+
+/// Matches by heading, or by position in a file without any. A column that is not in the table keeps an empty type.
+void match_columns(std::vector<import_column>& columns, std::vector<import_column> const& existing, bool has_header);
+
+/// Gives the columns of a later file the names that they have in the earlier ones.
+void join_columns(std::vector<import_column>& columns, std::vector<import_column> earlier, bool has_header);
+
+/// Applies one name of `import_options::text`. Returns whether the file has such a column.
+bool keep_as_text(std::vector<import_column>& columns, std::string const& name);
+
+/// Adds a note if the name of a new column needs quotes, or has lost symbols of its heading.
+void explain_name(import_column const& column, note_list& notes);
+
+/// Throws `undefined_column` for a column that the table lacks, and adds a note for each that the file lacks.
+void compare_with_table(import_layout& layout, std::vector<import_column> const& existing);
+
+}  // namespace phantomdb::sql::importing

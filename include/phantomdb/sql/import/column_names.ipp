@@ -1,0 +1,98 @@
+#pragma once
+
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/sql/import/column_names.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace phantomdb::sql::importing {
+
+std::vector<import_column> new_columns(std::vector<std::string> const& headings, note_list& notes) {
+    std::set<std::string> taken{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"};
+    std::vector<import_column> columns;
+    for (std::string const& heading : headings) {
+        std::string stem = plain_name(heading);
+        if (stem.empty()) stem = "column" + std::to_string(columns.size() + 1);
+        std::string name = stem;
+        for (int number = 2; !taken.insert(name).second; ++number) name = stem + "_" + std::to_string(number);
+        if (name != stem)
+            notes.push_back("the name " + cited(stem) + " is taken, so column " + std::to_string(columns.size() + 1) +
+                            " is called " + cited(name));
+        columns.push_back({name, heading, {}});
+    }
+    return columns;
+}
+
+void match_columns(std::vector<import_column>& columns, std::vector<import_column> const& existing, bool has_header) {
+    std::vector<bool> is_taken(existing.size());
+    auto const match = [&](auto const& belong_together) {
+        for (std::size_t c = 0; c < columns.size(); ++c) {
+            for (std::size_t e = 0; e < existing.size() && columns[c].type.empty(); ++e) {
+                if (is_taken[e] || !belong_together(c, e)) continue;
+                is_taken[e] = true;
+                columns[c].name = existing[e].name;
+                columns[c].type = existing[e].type;
+            }
+        }
+    };
+    if (!has_header) return match([](std::size_t c, std::size_t e) { return c == e; });
+    auto const letters_of = [](std::string const& name) {
+        std::string letters = plain_name(name);
+        std::erase(letters, '_');
+        return letters;
+    };
+    // The surest matches first: a quoted name as it is, then the name that a new table would get, then `FirstName` for `first_name`.
+    match([&](std::size_t c, std::size_t e) {
+        return columns[c].heading == existing[e].name && columns[c].heading != plain_name(columns[c].heading);
+    });
+    match([&](std::size_t c, std::size_t e) { return columns[c].name == existing[e].name; });
+    std::vector<std::string> in_file, in_table;
+    for (import_column const& column : columns) in_file.push_back(letters_of(column.heading));
+    for (import_column const& column : existing) in_table.push_back(letters_of(column.name));
+    match([&](std::size_t c, std::size_t e) { return !in_file[c].empty() && in_file[c] == in_table[e]; });
+}
+
+void join_columns(std::vector<import_column>& columns, std::vector<import_column> earlier, bool has_header) {
+    for (import_column& column : earlier) column.type = "text";  // `match_columns` marks its matches by their type.
+    match_columns(columns, earlier, has_header);
+    for (import_column& column : columns) column.type.clear();
+}
+
+bool keep_as_text(std::vector<import_column>& columns, std::string const& name) {
+    bool is_known = false;
+    for (import_column& column : columns) {
+        if (name != "*" && name != column.name && name != column.heading) continue;
+        column.type = "text";
+        is_known = true;
+    }
+    return is_known;
+}
+
+void explain_name(import_column const& column, note_list& notes) {
+    if (import_name_needs_quotes(column.name))
+        notes.push_back("column " + cited(column.name) + " needs its double quotes in SQL");
+    if (column.heading.find_first_of("%#$&+<=>") != std::string::npos)
+        notes.push_back("the heading " + cited(column.heading) + " becomes the column " + cited(column.name));
+}
+
+void compare_with_table(import_layout& layout, std::vector<import_column> const& existing) {
+    auto const has = [](std::vector<import_column> const& columns, std::string const& name) {
+        return std::any_of(columns.begin(), columns.end(),
+                           [&](import_column const& column) { return column.name == name; });
+    };
+    for (import_column const& column : layout.columns) {
+        if (has(existing, column.name)) continue;
+        throw error(errc::undefined_column,
+                    "the table has no column for " + cited(column.heading.empty() ? column.name : column.heading))
+            .with_hint(
+                "Add the column, or name a new table. header=no loads by position, and skip=1 with it leaves out a "
+                "header.");
+    }
+    for (import_column const& column : existing) {
+        if (!has(layout.columns, column.name))
+            layout.notes.push_back("column " + cited(column.name) + " is not in the file and gets its default");
+    }
+}
+
+}  // namespace phantomdb::sql::importing

@@ -1,0 +1,291 @@
+#pragma once
+
+#include <phantomdb/base/arena.hpp>
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/sql/bind/types.hpp>
+#include <phantomdb/sql/import/column_group.hpp>
+#include <phantomdb/sql/import/column_names.hpp>
+#include <phantomdb/sql/import/text_table.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
+#include <phantomdb/value/text_io.hpp>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+namespace phantomdb::sql::importing {
+namespace {
+
+row_source rows_of_text(std::string_view text, import_options const& options, note_list& notes) {
+    std::string_view const body = without_blanks(text);
+    if (body.empty()) refuse_file("the file is empty", "");
+    bool const looks_like_json =
+        body[0] == '{' || body[0] == '[' || (body[0] == '/' && (body.back() == '}' || body.back() == ']'));
+    bool const is_json =
+        options.format ? options.format == import_format::json : looks_like_json && !options.separator && !options.skip;
+    return is_json ? json_rows(text, options, notes) : csv_rows(text, options, notes);
+}
+
+void append_for_copy(std::string& piece, std::string_view value) {
+    for (char const c : value) {
+        switch (c) {
+            case '\\': piece += "\\\\"; break;
+            case '\t': piece += "\\t"; break;
+            case '\n': piece += "\\n"; break;
+            case '\r': piece += "\\r"; break;
+            default: piece += c;
+        }
+    }
+}
+
+struct text_file {
+    import_layout layout;
+    file_text text;
+    row_source source;
+    row_reader unsent = source.from_start;
+    std::vector<column_profile> profiles;  ///< one a field
+    std::vector<std::size_t> loaded;       ///< the field of each column of the layout
+    std::set<std::string> text_names;      ///< The names in `import_options::text` that this file has.
+
+    text_file(std::string_view bytes, import_options const& options)
+        : text(bytes, options.encoding, layout.notes), source(rows_of_text(text.view(), options, layout.notes)) {}
+
+    /// `earlier` has the columns of the files before this one.
+    void find_columns(import_options const& options, std::vector<import_column> const& existing,
+                      std::vector<import_column> const& earlier, std::function<void(double)> const& progress) {
+        bool const has_header = std::any_of(source.headings.begin(), source.headings.end(),
+                                            [](std::string const& heading) { return !heading.empty(); });
+        std::vector<import_column> columns = new_columns(source.headings, layout.notes);
+        if (existing.empty()) join_columns(columns, earlier, has_header);
+        else match_columns(columns, existing, has_header);
+        for (std::string const& name : options.text) {
+            if (keep_as_text(columns, name)) text_names.insert(name);
+        }
+        for (import_column const& column : columns) profiles.emplace_back(column.name, column.type, options);
+        file_row row;
+        std::size_t bytes_read = 0;
+        for (auto reader = source.from_start; reader(row); ++layout.rows) {
+            for (std::size_t f = 0; f < profiles.size(); ++f) {
+                profiles[f].add(row.fields[f], row.line);
+                bytes_read += row.fields[f].text.size() + 1;
+            }
+            if (layout.rows % 4096 == 0)
+                progress(std::min(1.0, static_cast<double>(bytes_read) / static_cast<double>(text.view().size())));
+        }
+        for (std::size_t f = 0; f < profiles.size(); ++f) {
+            bool const is_margin = has_header || (f > 0 && f + 1 == profiles.size() && f >= existing.size());
+            if (is_margin && columns[f].heading.empty() && profiles[f].is_empty()) continue;
+            if (has_header && columns[f].heading.empty())
+                layout.notes.push_back("column " + cited(columns[f].name) + " has no heading");
+            loaded.push_back(f);
+            layout.columns.push_back(columns[f]);
+        }
+        if (loaded.empty()) refuse_file("the file has no rows with values", "");
+        if (loaded.size() > most_file_columns) refuse_file("the file has more columns than a table can have", "");
+        if (!existing.empty()) compare_with_table(layout, existing);
+    }
+
+    std::set<value_reading> proven_readings() const {
+        std::set<value_reading> proven;
+        for (auto const& profile : profiles) {
+            if (auto const reading = profile.proven()) proven.insert(*reading);
+        }
+        return proven;
+    }
+
+    void describe() {
+        layout.summary = source.format + ", " + text.encoding() + (source.details.empty() ? "" : ", ") + source.details;
+        if (layout.rows == 0) layout.notes.push_back("the file has no rows below its header");
+        file_row row;
+        for (auto reader = source.from_start; layout.first_rows.size() < 5 && reader(row);) {
+            auto& values = layout.first_rows.emplace_back();
+            for (std::size_t const f : loaded) values.push_back(profiles[f].convert(row.fields[f]));
+        }
+    }
+};
+
+/// Parses the values that COPY would get.
+class text_value_reader final : public formats::table_reader {
+public:
+    explicit text_value_reader(text_file const& file)
+        : file_(&file),
+          reader_(file.source.from_start),
+          wanted_(file.loaded.size(), true),
+          values_(file.loaded.size()) {
+        for (import_column const& column : file.layout.columns) {
+            parsed_script const script = parse("SELECT NULL::" + column.type);
+            ast const cast = script.statements().front().node.list("targetList").front()["val"];
+            columns_.push_back({column.name, type_of(cast["typeName"], script.text())});
+        }
+    }
+
+    std::vector<formats::file_column> const& columns() const override { return columns_; }
+    std::uint64_t row_count() const override { return file_->layout.rows; }
+    void rewind(std::vector<bool> const& wanted) override {
+        wanted_ = wanted;
+        reader_ = file_->source.from_start;
+    }
+    std::span<nullable_datum const> next_row() override {
+        if (!reader_(row_)) return {};
+        memory_.reset();
+        for (std::size_t c = 0; c < values_.size(); ++c) {
+            std::size_t const f = file_->loaded[c];
+            auto const text = wanted_[c] ? file_->profiles[f].convert(row_.fields[f]) : std::nullopt;
+            values_[c] = text ? parse_text(columns_[c].type, memory_.copy(*text), memory_, {}) : nullable_datum{};
+        }
+        return values_;
+    }
+
+private:
+    text_file const* file_;
+    row_reader reader_;
+    file_row row_;
+    std::vector<formats::file_column> columns_;
+    std::vector<bool> wanted_;
+    std::vector<nullable_datum> values_;
+    arena memory_;
+};
+
+class text_table final : public file_table {
+public:
+    explicit text_table(std::unique_ptr<text_file> file) : file_(std::move(file)) {}
+
+    import_layout const& layout() const override { return file_->layout; }
+    std::unique_ptr<formats::table_reader> reader() const override {
+        return std::make_unique<text_value_reader>(*file_);
+    }
+
+    bool next_rows(std::string& piece) override {
+        piece.clear();
+        for (file_row row; piece.size() < 65536 && file_->unsent(row);) {
+            for (std::size_t const f : file_->loaded) {
+                if (auto const value = file_->profiles[f].convert(row.fields[f])) append_for_copy(piece, *value);
+                else piece += "\\N";
+                piece += '\t';
+            }
+            piece.back() = '\n';
+        }
+        return !piece.empty();
+    }
+
+    std::size_t line_of_row(std::size_t row) const override {
+        file_row current;
+        for (auto reader = file_->source.from_start; row > 0; --row) {
+            if (!reader(current)) return 0;
+        }
+        return current.line;
+    }
+
+private:
+    std::unique_ptr<text_file> file_;
+};
+
+/// Reads the files for one table. It lives for one call, and refers to its arguments.
+class text_files_reader {
+public:
+    text_files_reader(std::vector<text_source> const& sources, std::vector<import_column> const& existing)
+        : sources_(sources), existing_(existing) {}
+
+    std::vector<std::unique_ptr<file_table>> read() {
+        for_each_file([&](std::size_t n) { read_file(n); });
+        check_text_option();
+        std::map<std::string, column_group> groups;
+        for_each_file([&](std::size_t n) {
+            text_file& file = *files_[n];
+            for (std::size_t c = 0; c < file.loaded.size(); ++c)
+                groups[file.layout.columns[c].name].add(file.profiles[file.loaded[c]], sources_[n].name,
+                                                        file.source.format != "CSV", file.layout.notes);
+            proven_.push_back(file.proven_readings());
+        });
+        for (import_column const& column : columns_) groups[column.name].reconcile(existing_.empty());
+        for_each_file([&](std::size_t n) { decide_readings(n); });
+        for (import_column& column : columns_) column.type = groups[column.name].settle();
+        for_each_file([&](std::size_t n) { finish(*files_[n]); });
+        std::vector<std::unique_ptr<file_table>> imports;
+        for (auto& file : files_) imports.push_back(std::make_unique<text_table>(std::move(file)));
+        return imports;
+    }
+
+private:
+    template <class Step>
+    void for_each_file(Step const& step) {
+        for (std::size_t n = 0; n < sources_.size(); ++n) {
+            try {
+                step(n);
+            } catch (error& failure) {
+                if (!sources_[n].name.empty()) failure.message = sources_[n].name + ": " + failure.message;
+                throw;
+            }
+        }
+    }
+
+    void read_file(std::size_t n) {
+        text_file& file = *files_.emplace_back(std::make_unique<text_file>(sources_[n].bytes, sources_[n].options));
+        file.find_columns(sources_[n].options, existing_, columns_, sources_[n].progress);
+        for (import_column const& column : file.layout.columns) {
+            auto const known = std::ranges::find(columns_, column.name, &import_column::name);
+            if (known == columns_.end()) {
+                columns_.push_back(column);
+                if (existing_.empty()) explain_name(column, file.layout.notes);
+            } else if (existing_.empty() && !column.heading.empty() &&
+                       folded(known->heading) != folded(column.heading)) {
+                file.layout.notes.push_back("the heading " + cited(column.heading) + " joins the column " +
+                                            cited(column.name) + " of an earlier file");
+            }
+        }
+    }
+
+    void check_text_option() {
+        for_each_file([&](std::size_t n) {
+            for (std::string const& name : sources_[n].options.text) {
+                if (std::ranges::none_of(files_, [&](auto const& file) { return file->text_names.contains(name); }))
+                    throw error(errc::undefined_column, "the file has no column " + cited(name))
+                        .with_hint("Check text=COLUMN.");
+            }
+        });
+    }
+
+    /// Where a file does not show its own order of dates or its own decimal mark, the other files decide. A decimal mark carries over
+    /// only between files with the same separator, because the two go together.
+    void decide_readings(std::size_t n) {
+        text_file& file = *files_[n];
+        auto const same_kind = [](value_reading a, value_reading b) {
+            return reads_numbers(a) == reads_numbers(b) && (a == value_reading::truth) == (b == value_reading::truth);
+        };
+        std::set<value_reading> proven = proven_[n];
+        for (std::size_t other = 0; other < files_.size(); ++other) {
+            for (value_reading const reading : proven_[other]) {
+                if (reads_numbers(reading) && files_[other]->source.separator != file.source.separator) continue;
+                if (std::ranges::none_of(proven_[n], [&](value_reading own) { return same_kind(own, reading); }))
+                    proven.insert(reading);
+            }
+        }
+        for (std::size_t const f : file.loaded) {
+            if (file.profiles[f].has_values())
+                file.profiles[f].decide(proven, file.source.separator, file.layout.notes);
+        }
+    }
+
+    void finish(text_file& file) const {
+        for (import_column const& column : columns_) {
+            auto const own = std::ranges::find(file.layout.columns, column.name, &import_column::name);
+            if (own != file.layout.columns.end()) own->type = column.type;
+        }
+        file.describe();
+    }
+
+    std::vector<text_source> const& sources_;
+    std::vector<import_column> const& existing_;
+    std::vector<std::unique_ptr<text_file>> files_;
+    std::vector<std::set<value_reading>> proven_;  ///< What each file shows by itself.
+    std::vector<import_column> columns_;           ///< The columns of all files, in order of appearance.
+};
+
+}  // namespace
+
+std::vector<std::unique_ptr<file_table>> read_text_files(std::vector<text_source> const& files,
+                                                         std::vector<import_column> const& existing) {
+    return text_files_reader(files, existing).read();
+}
+
+}  // namespace phantomdb::sql::importing
