@@ -92,6 +92,7 @@
 #include <phantomdb/server/faults.ipp>
 #include <phantomdb/server/forwarding.ipp>
 #include <phantomdb/server/function_call.ipp>
+#include <phantomdb/server/http/api_import.ipp>
 #include <phantomdb/server/http/api_login.ipp>
 #include <phantomdb/server/http/api_query.ipp>
 #include <phantomdb/server/http/api_tools.ipp>
