@@ -39,11 +39,23 @@ select count(*) from t;
 """
         output = self.shell("store", "-q", given=script).stdout
         self.assertRegex(output, r"Seq Scan on t +\| +5 \|.*\| [█░]")
-        self.assertRegex(output, r"both +\| Delete on t .*\n before \|   Seq Scan on t .*\n after  \|   Index Scan on t using t_k_idx ")
+        self.assertRegex(output, r"both +\| Delete on t .*\n before \|   Seq Scan on t .*\n after  \|   Index Scan using t_k_idx on t ")
         self.assertRegex(output, r"5000\n\(1 row\)")
         saved = json.loads(self.read("after.json"))
         names = [[saved["shared"]["frames"][frame]["name"] for frame in stack] for stack in saved["profiles"][0]["samples"]]
-        self.assertIn(["Delete on t", "Index Scan on t using t_k_idx"], names)
+        self.assertIn(["Delete on t", "Index Scan using t_k_idx on t"], names)
+
+    def test_both_name_operators_alike(self) -> None:
+        self.shell("store", "-c", TABLES)
+        for query in ("select a.k + 1, count(*) from t a left join t b on b.k = a.id group by a.k having count(*) > 1",
+                      "select id from t where exists (select from t u where u.k = t.id) order by id desc limit 2",
+                      "with w as materialized (select count(*) from t) select * from w full join t on id = count",
+                      "select id, count(*) from t group by id order by id", "delete from t where id = 1"):
+            debugged, profiled = ({row["operator"].strip() for row in json.JSONDecoder().raw_decode(
+                self.shell("store", "--json", "-c", f"\\{command} {query}").stdout)[0]} for command in ("debug", "profile"))
+            # The profile counts a projection as part of the scan below it.
+            self.assertEqual(debugged - {"Project"}, profiled - {"Project", "(outside operators)"})
+            self.assertLessEqual(profiled - {"(outside operators)"}, debugged)
 
     def test_mistakes(self) -> None:
         for command, message in [("\\profile compare", "no two runs"), ("\\profile pev2 x", "no run to save"), ("\\profile", "no statement yet"),

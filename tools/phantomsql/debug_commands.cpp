@@ -48,6 +48,14 @@ void print_operators(shell& sh, bool with_details) {
                         " FROM phantom.debug_operators ORDER BY 2"));
 }
 
+/// Before the first step, the counters are all zero, and their room goes to the details.
+void print_plan(shell& sh) {
+    print_result(sh,
+                 ask(sh,
+                     "SELECT operator AS \"#\", pg_catalog.repeat('  ', depth) || name AS operator, expected_rows AS "
+                     "expected, detail FROM phantom.debug_operators ORDER BY 1"));
+}
+
 void print_sample(shell& sh, std::string const& number) {
     auto const described =
         ask(sh, "SELECT name, columns, parent FROM phantom.debug_operators WHERE operator = " + number).rows;
@@ -78,7 +86,10 @@ void print_sample(shell& sh, std::string const& number) {
 void move_statement(shell& sh, std::string const& function, bool with_details) {
     std::string message;
     all_or_nothing(sh.connection(), [&] { message = *ask(sh, "SELECT phantom." + function).rows.at(0).at(0); });
-    print_operators(sh, with_details);
+    // Without the pager, text is cut to the screen. \rows shows all of it.
+    scoped_value const unpaged(sh.results.pager, pager_use::off);
+    if (function.starts_with("debug(")) print_plan(sh);
+    else print_operators(sh, with_details);
     auto const state = ask(sh, "SELECT operator, state FROM phantom.debug_state").rows.at(0);
     if (state[1] == "stopped" && state[0]) print_sample(sh, *state[0]);
     sh.results.write(on_one_line(message) + "\n");
@@ -87,7 +98,7 @@ void move_statement(shell& sh, std::string const& function, bool with_details) {
 }  // namespace
 
 void commands::debug(command_call const& call) {
-    move_statement(call.sh, "debug(" + sql_string(call.statement()) + ")", true);
+    move_statement(call.sh, "debug(" + sql_string(call.statement()) + ")", false);
     if (call.sh.input.is_interactive)
         call.sh.results.write("Go on with \\next, \\step, \\until OPERATOR [CONDITION], \\finish or \\abort.\n");
 }

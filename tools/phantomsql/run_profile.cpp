@@ -28,13 +28,25 @@ std::string text_at(json::object const& node, char const* key) {
     return found == nullptr ? "" : std::string(found->as_string());
 }
 
+/// The JSON has PostgreSQL's node types, several of which stand for more than one operator.
+std::string operator_kind(json::object const& node) {
+    std::string type = text_at(node, "Node Type");
+    std::string const join = text_at(node, "Join Type"), strategy = text_at(node, "Strategy");
+    if (node.contains("Operation")) return node.contains("Reserves") ? "Reserve" : text_at(node, "Operation");
+    if (type == "Aggregate") return (strategy == "Hashed" ? "Hash" : strategy == "Sorted" ? "Group" : "") + type;
+    if (type == "Result" && node.contains("Plans")) return node.contains("Filter") ? "Filter" : "Project";
+    if (!join.empty() && join != "Inner") return type.substr(0, type.find(" Join")) + " " + join + " Join";
+    return text_at(node, "Scan Direction") == "Backward" ? type + " Backward" : type;
+}
+
+/// Returns the name that the debugger and the text of EXPLAIN have for the operator.
 std::string operator_name(json::object const& node) {
-    std::string name = text_at(node, node.contains("Operation") ? "Operation" : "Node Type");
-    std::string const join = text_at(node, "Join Type"), index = text_at(node, "Index Name"),
+    std::string const subplan = text_at(node, "Subplan Name"), index = text_at(node, "Index Name"),
                       table = text_at(node, "Relation Name"), alias = text_at(node, "Alias");
-    if (!join.empty() && join != "Inner") name += " (" + lowered(join) + ")";
+    std::string name = (subplan.empty() ? "" : subplan + ": ") + operator_kind(node);
+    if (!index.empty()) name += " using " + index;
     if (!table.empty()) name += " on " + table + (alias.empty() || alias == table ? "" : " " + alias);
-    return index.empty() ? name : name + " using " + index;
+    return name;
 }
 
 /// Returns the time of the node with all below it.
