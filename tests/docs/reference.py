@@ -94,6 +94,7 @@ def generate(programs: Programs) -> dict[str, str]:
 
         parts["phantomsql"]["commands"] = reference_help.backslash_commands(shell("\\?"))
         parts["phantomsql"]["import"] = reference_help.verbatim(shell("\\h import"))
+        parts["phantomsql"]["export"] = reference_help.verbatim(shell("\\h export"))
         parts["settings"] = reference_sql.settings(query)
         shell("alter role postgres set search_path = phantom")  # Otherwise the catalog does not list that schema.
         parts["system-catalog"] = reference_sql.catalog(query, TEXT / "catalog.ini")

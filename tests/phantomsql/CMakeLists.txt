@@ -12,3 +12,10 @@ if(PHANTOMDB_SANITIZE)
     string(APPEND flags " -fsanitize=${PHANTOMDB_SANITIZE}")
 endif()
 set_tests_properties(phantomsql.structs PROPERTIES TIMEOUT 900 ENVIRONMENT "CXX=${CMAKE_CXX_COMPILER};CXXFLAGS=${flags}")
+
+# phantomsql.summaries             \summarize, and the hints for the commands of other shells.
+# phantomsql.exports, .colors      Other programs read the shell's files and screens. The tests install them from oracles.txt.
+foreach(subject summaries exports)
+    add_test(NAME phantomsql.${subject} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py" "${PROJECT_BINARY_DIR}")
+    set_tests_properties(phantomsql.${subject} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endforeach()

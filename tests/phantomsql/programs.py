@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import os
 import pathlib
+import pty
+import signal
 import subprocess
 import sys
 import tempfile
+import termios
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
@@ -45,6 +48,19 @@ class ShellTest(unittest.TestCase):
         if status is not None:
             self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done
+
+
+class TerminalTest(ShellTest):
+    def launch(self, *arguments: str, **environment: str) -> None:
+        """Starts the shell at a pseudo-terminal of 24 by 80, whose descriptor is `self.terminal`."""
+        pid, self.terminal = pty.fork()
+        if pid == 0:
+            termios.tcsetwinsize(0, (24, 80))
+            os.chdir(self.folder)
+            os.execve(BUILD / "phantomsql", ["phantomsql", *arguments], self.environment | environment)
+        self.addCleanup(os.close, self.terminal)
+        self.addCleanup(os.waitpid, pid, 0)
+        self.addCleanup(os.kill, pid, signal.SIGKILL)
 
 
 def url_of(server: servers.Phantomd) -> str:

@@ -2,20 +2,23 @@
 
 from __future__ import annotations
 
+import gzip
 import os
-import pty
 import select
-import signal
-import termios
 import unittest
 
-from programs import BUILD, ShellTest
+from programs import TerminalTest
 
 PROMPT = "postgres=> "
 UP, LEFT, CTRL_C = "\x10", "\x02", "\x03"
 SHOP = """create table customers (id int primary key, name text, "Full Name" text);
           create table orders (id int primary key, customer_id int references customers, currency text);
           create schema archive; create table archive.old (year int);"""
+
+# This query returns some rows, and then waits.
+ENDLESS = """create or replace function wait() returns int language plpgsql as
+    $$ begin raise notice '%', 'wait' || 'ing'; perform pg_sleep(600); return 0; end $$ \\; select case when i = 9000 then wait() else i end
+    from generate_series(1, 9000) i"""
 
 # What is typed, and what the line then holds; | is the cursor.
 COMPLETED = {
@@ -39,20 +42,17 @@ COMPLETED = {
     "select 'from cu|'": "select 'from cu'",
     "\\imp|my|": "\\import 'my file.csv'",
     "\\d or|": "\\d orders",
+    "\\summ|cu|": "\\summarize customers",
+    "\\summarize select customer| from orders": "\\summarize select customer_id from orders",
+    "\\pset colo|": "\\pset color",
+    "\\h expo|": "\\h export",
     "\\echo :DB|": "\\echo :DBNAME",
 }
 
 
-class Terminal(ShellTest):
+class Terminal(TerminalTest):
     def start(self, *arguments: str, until: str = PROMPT, **environment: str) -> str:
-        pid, self.terminal = pty.fork()
-        if pid == 0:
-            termios.tcsetwinsize(0, (24, 80))
-            os.chdir(self.folder)
-            os.execve(BUILD / "phantomsql", ["phantomsql", *arguments], self.environment | environment)
-        self.addCleanup(os.close, self.terminal)
-        self.addCleanup(os.waitpid, pid, 0)
-        self.addCleanup(os.kill, pid, signal.SIGKILL)
+        self.launch(*arguments, **environment)
         self.unread = b""
         return self.type("", until)
 
@@ -103,7 +103,7 @@ class Terminal(ShellTest):
 
     def test_keys_and_paste(self) -> None:
         self.write(".phantomsqlrc", "create table größen (maß int); insert into größen values (42);")
-        self.start_on_file(TERM="xterm")
+        self.start_on_file(TERM="xterm", NO_COLOR="1")
         done = "(1 row)"
         for keys in ("select 'ä', maß from grö\t;\n", "x junk\x15select 42 junk\x17;\n", "xselect 42;\x01\x1b[3~\n", "select 4;\x1b[D2\n"):
             with self.subTest(keys):
@@ -143,6 +143,47 @@ class Terminal(ShellTest):
         self.assertIn("(every 600s)", self.type("select 1 \\watch 600\n", "(1 row)"))
         self.type(CTRL_C, PROMPT)
         self.assertIn(" 42\n", self.type("select 6 * 7;\n"))
+
+    def test_changes_without_where_need_consent(self) -> None:
+        self.write("all.sql", "update my_file set a = a;")
+        self.start_on_file()
+        for statement in ("delete from my_file; drop table my_file;", "update my_file set a = (select 2 where true) -- where\n\\g",
+                          "with gone as (delete from my_file returning a) select 1 from gone where true;",
+                          "explain analyze delete from my_file;", "select 'delete from my_file' \\gexec"):
+            for answer in ("\n", CTRL_C):
+                self.assertIn("has no WHERE", self.type(statement + "\n", "every row of my_file? [y/N] "))
+                self.assertIn("was not run", self.type(answer))
+        self.assertIn(" 1 | 2.5", self.type("table my_file;\n"))
+        for unasked in ("delete from my_file where a = 7;", "explain delete from my_file;", "select a from my_file for update;", "\\i all.sql"):
+            self.assertNotIn("ERROR", self.type(unasked + "\n"))
+        self.type("update my_file set a = 2;\n", "[y/N] ")
+        self.assertIn("UPDATE 1", self.type("y\n"))
+        self.assertIn("DELETE 1", self.type("\\set CONFIRM_ALL_ROWS off \\\\ delete from my_file;\n"))
+
+    def test_dot_commands_do_not_wait(self) -> None:
+        self.start_on_file()
+        self.assertIn("Use \\dt", self.type(".tables\n"))
+
+    def test_exports_survive_typing_errors_but_not_ctrl_c(self) -> None:
+        self.start_on_file()
+        self.type("\\o out.csv.gz \\\\ select oops; table my_file; \\o\n")
+        self.assertEqual(gzip.decompress((self.folder / "out.csv.gz").read_bytes()), b"a,b\n1,2.5\n")
+        for name in ("out.xlsx", "out.csv.gz", "out.csv"):
+            self.write(name, "earlier")
+            self.type(f"\\o {name}\n")
+            self.type(ENDLESS + ";\n", "NOTICE:  waiting")
+            self.assertIn("canceling statement", self.type(CTRL_C))
+            self.assertIn("was not written", self.type("\\o\n"))
+            self.assertEqual(self.read(name), "earlier")
+
+    def test_the_debugger_fits_the_screen(self) -> None:
+        self.write(".phantomsqlrc", SHOP)
+        self.start_on_file(PAGER="sed s/^/paged/;")
+        shown = self.type("\\debug select c.name, count(*) from orders o join customers c on c.id = o.customer_id "
+                          "where o.currency in ('euro', 'dollar', 'pound', 'yen', 'franc') group by 1\n")
+        self.assertNotIn("paged", shown)
+        self.assertRegex(shown, r"HashAggregate .*Group Key")
+        self.assertLessEqual(max(len(line) for line in shown.splitlines() if "|" in line), 80)
 
     def test_password_and_notifications(self) -> None:
         url = self.server()

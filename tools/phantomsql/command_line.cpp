@@ -1,6 +1,7 @@
 #include "command_line.hpp"
 
 #include "administration.hpp"
+#include "colors.hpp"
 #include "facts.hpp"
 #include "file_endings.hpp"
 #include "source_text.hpp"
@@ -96,6 +97,18 @@ void sort_words(std::vector<std::string> words, invocation& asked) {
         asked.administration[1] = fs::absolute(asked.administration[1]).string();
 }
 
+/// `format` is the value of --format, or empty.
+void choose_output_format(std::string const& format, invocation& asked) {
+    asked.binary_output = find_binary_format(find_binary_format(format) ? format : file_ending(asked.output));
+    asked.printing.format = find_format(format).value_or(format_of_file(asked.output));
+    require_fitting_name(asked.output, asked.binary_output);
+    if (asked.binary_output && (asked.dump || asked.writes_header() || !asked.administration.empty()))
+        throw std::invalid_argument("only the rows of a query can be written as Parquet or as a workbook");
+    if (asked.watch_seconds > 0 && compression_of_file(asked.output) != compression::none)
+        throw std::invalid_argument("--watch never ends, so it cannot complete a compressed file");
+    if (asked.binary_output && asked.output.empty()) asked.output = "/dev/stdout";
+}
+
 }  // namespace
 
 std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
@@ -117,11 +130,14 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
         ->take_all();
     app.add_option("-f,--file", given.files, "run a file and exit; may be repeated, - is the standard input")
         ->take_all();
-    app.add_option("--format", format, "table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart")
+    app.add_option("--format", format,
+                   "table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned, chart, parquet or xlsx")
         ->check([](std::string const& name) {
-            return find_format(name)
+            return find_format(name) || find_binary_format(name)
                        ? ""
-                       : name + " not in {table,csv,json} or {tsv,spreadsheet,jsonl,markdown,html,unaligned,chart}";
+                       : name +
+                             " not in {table,csv,json} or "
+                             "{tsv,spreadsheet,jsonl,markdown,html,unaligned,chart,parquet,xlsx}";
         });
     for (auto const& flag : {std::pair<char const*, std::string>{"-A,--no-align", "unaligned"},
                              {"-H,--html", "html"},
@@ -132,7 +148,8 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
             flag.first, [&format, name = flag.second] { format = name; }, "same as --format " + flag.second);
     app.add_option("-F,--field-separator", asked.printing.field_separator, "field separator for unaligned output");
     app.add_option("-o,--output", asked.output,
-                   "write results to a file; .csv, .tsv, .json, .jsonl, .md and .html choose the format");
+                   "write results to a file; .csv, .tsv, .json, .jsonl, .md, .html, .parquet and .xlsx choose the "
+                   "format, and .gz and .zst compress text");
     app.add_option("-v,--set", asked.variables, "NAME=VALUE, as \\set; may be repeated")->allow_extra_args(false);
     app.add_option("--table", asked.table, "load the files into this table, which is created if it does not exist");
     app.add_option("--watch", asked.watch_seconds,
@@ -141,6 +158,7 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
     app.add_flag("-t,--tuples-only", asked.printing.tuples_only, "rows only: no headers, no counts");
     app.add_flag("-x,--expanded", asked.printing.expanded, "one line per column");
     app.add_flag("-q,--quiet", asked.quiet, "no command tags");
+    app.add_flag_callback("--no-color", [] { color_choice = false; }, "use no colors at a terminal, as with NO_COLOR");
     app.add_flag("--dump", asked.dump, "write the whole database as SQL, to be loaded with -f, and exit");
     app.add_flag("--privileges", asked.with_privileges,
                  "include owners and privileges; their roles must exist where the dump is loaded")
@@ -170,9 +188,8 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
             throw CLI::RequiresError("--namespace", "--facts or --structs");
         if (asked.structs && !is_declarable(asked.header_namespace))
             throw CLI::ValidationError("--namespace", "the name is reserved or may be a macro; choose another");
-        require_writable_format(asked.output);
-        asked.printing.format = find_format(format).value_or(format_of_file(asked.output));
         sort_words(std::move(words), asked);
+        choose_output_format(format, asked);
         return {};
     } catch (CLI::ParseError const& said) {
         if (app.exit(said) == 0) return 0;

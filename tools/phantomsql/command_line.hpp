@@ -2,6 +2,7 @@
 #pragma once
 
 #include "address.hpp"
+#include "file_endings.hpp"
 #include "printer.hpp"
 
 #include <optional>
@@ -14,6 +15,7 @@ struct invocation {
     arguments given;
     std::optional<address> database;  ///< nothing: one in memory, for files
     print_options printing;
+    std::optional<binary_format> binary_output;
     std::vector<std::string> data_files, import_options, administration, variables;
     std::string table, output, header_namespace = "production";
     double watch_seconds = 0;

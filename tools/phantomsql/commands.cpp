@@ -43,7 +43,7 @@ void restrict_commands(command_call const& call) {
 // clang-format off
 constexpr backslash_command command_list[] = {
     {"", nullptr, "", "General"},
-    {"? h help", commands::help, "\\?, \\h [STATEMENT|import]", "show this help, or a statement's syntax", " "},
+    {"? h help", commands::help, "\\?, \\h [STATEMENT or TOPIC]", "show this help, a syntax, import or export", " "},
     {"q quit", leave, "\\q", "leave"},
     {"c connect", change_database, "\\c NAME", "connect to another database", "drop database "},
     {"conninfo", show_connection, "\\conninfo", "show the current connection"},
@@ -75,6 +75,7 @@ constexpr backslash_command command_list[] = {
 
     {"", nullptr, "", "Database objects (+ shows more; patterns have * and ?)"},
     {"d", commands::describe, "\\d[+] [NAME]", "list relations; describe one", "table "},
+    {"summarize", commands::summarize, "\\summarize [TABLE or QUERY]", "each column's type, nulls, range and mean", "table "},
     {"dt", commands::list, "\\dt[+] [PATTERN]", "tables", "drop table "},
     {"dv dm", commands::list, "\\dv[+], \\dm[+] [PATTERN]", "views, materialized views", "drop view "},
     {"di", commands::list, "\\di[+] [PATTERN]", "indexes", "drop index "},
@@ -90,7 +91,7 @@ constexpr backslash_command command_list[] = {
 
     {"", nullptr, "", "Files"},
     {"import", commands::import_file, "\\import FILE [TABLE] [OPTIONS]", "load CSV or JSON into a table; see \\h import", "FILE"},
-    {"copy", commands::copy, "\\copy TABLE from|to 'FILE' ...", "COPY, with a file on this machine", "copy "},
+    {"copy", commands::copy, "\\copy TABLE from|to 'FILE' ...", "COPY with a local file; see \\h export", "copy "},
     {"i include ir", commands::include, "\\i, \\ir FILE", "run a file; \\ir is relative to this script", "FILE"},
     {"o out", commands::redirect, "\\o [FILE or |COMMAND]", "redirect results, or stop redirecting", "FILE"},
 
@@ -99,7 +100,7 @@ constexpr backslash_command command_list[] = {
     {"a H", commands::set_print_option, "\\a, \\H", "unaligned, HTML, or back to tables"},
     {"x", commands::set_print_option, "\\x [on|off|auto]", "one line per column", "on,off,auto"},
     {"t", commands::set_print_option, "\\t [on|off]", "rows only, no headers", "on,off"},
-    {"pset", commands::set_print_option, "\\pset [NAME [VALUE]]", "null, border, columns, pager and more", "border,columns,expanded,fieldsep,footer,format,null,pager,title,tuples_only"},
+    {"pset", commands::set_print_option, "\\pset [NAME [VALUE]]", "null, border, color, pager and more", "border,color,columns,expanded,fieldsep,footer,format,null,pager,title,tuples_only"},
     {"timing", commands::set_print_option, "\\timing [on|off]", "time each statement", "on,off"},
 
     {"", nullptr, "", "Scripts"},

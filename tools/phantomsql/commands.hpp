@@ -80,6 +80,7 @@ void live(command_call const& call);
 // Each in a file of its name.
 void profile(command_call const& call);
 void copy(command_call const& call);
+void summarize(command_call const& call);
 void import_file(command_call const& call);
 void help(command_call const& call);
 

@@ -1,6 +1,7 @@
 // An embedded data directory as a target: SQL runs in this process.
 
 #include "report_text.hpp"
+#include "result_values.hpp"
 #include "target.hpp"
 
 #include <phantomdb/sql/instance.hpp>
@@ -12,37 +13,22 @@ namespace {
 
 namespace sql = phantomdb::sql;
 
-/// Passes what the session produces to a receiver, as text.
+/// Passes what the session produces to a receiver.
 class receiver_sink final : public sql::result_sink {
 public:
     receiver_sink(sql::session const& session, receiver& to) : session_(session), to_(to) {}
 
+    /// It is what the receiver has thrown. The session gets an `error` in its place.
+    std::optional<report> failure;
+
     void begin_rows(std::vector<sql::result_column> const& columns) override {
         columns_ = columns;
         std::vector<result_column> shown;
-        for (auto const& c : columns) {
-            using phantomdb::type_id;
-            bool number = phantomdb::is_number(c.type.id) || c.type.id == type_id::oid;
-            bool json = c.type.id == type_id::json || c.type.id == type_id::jsonb;
-            shown.push_back({c.name, number,
-                             number                          ? json_form::number
-                             : c.type.id == type_id::boolean ? json_form::boolean
-                             : json                          ? json_form::json
-                                                             : json_form::text});
-        }
-        to_.begin(shown);
+        for (auto const& c : columns) shown.push_back(describe_column(c.name, c.type));
+        deliver([&] { to_.begin(shown); });
     }
     bool rows(sql::row_block const& block) override {
-        std::vector<cell> cells(columns_.size());
-        for (std::size_t r = 0; r < block.rows; ++r) {
-            for (std::size_t c = 0; c < columns_.size(); ++c) {
-                cells[c].reset();
-                if (block.nulls[c] != nullptr && block.nulls[c][r] != 0) continue;
-                cells[c].emplace();
-                phantomdb::append_text(*cells[c], columns_[c].type, block.columns[c][r], session_.formats());
-            }
-            to_.row(cells);
-        }
+        deliver([&] { to_.form() == row_form::values ? pass_values(block) : pass_text(block); });
         return true;
     }
     void complete(std::string_view tag) override { to_.complete(tag); }
@@ -57,17 +43,62 @@ public:
         to_.notice(made);
     }
     void begin_copy_out(sql::copy_request const&) override {}
-    void copy_out(std::string_view bytes) override { to_.copy_out(bytes); }
+    void copy_out(std::string_view bytes) override {
+        deliver([&] { to_.copy_out(bytes); });
+    }
     void begin_copy_in(sql::copy_request const&) override {}
     bool copy_in(std::string& piece) override {
-        try {
-            return to_.copy_in(piece);
-        } catch (report const& failed) {
-            throw phantomdb::error(phantomdb::errc::query_canceled, failed.message);
-        }
+        bool has_more = false;
+        deliver([&] { has_more = to_.copy_in(piece); });
+        return has_more;
     }
 
 private:
+    template <class Work>
+    void deliver(Work const& work) {
+        try {
+            work();
+        } catch (report const& thrown) {
+            failure = thrown;
+            throw phantomdb::error(phantomdb::errc::query_canceled, thrown.message);
+        }
+    }
+
+    static bool is_null(sql::row_block const& block, std::size_t row, std::size_t column) {
+        return block.nulls[column] != nullptr && block.nulls[column][row] != 0;
+    }
+
+    void pass_text(sql::row_block const& block) {
+        std::vector<cell> cells(columns_.size());
+        for (std::size_t r = 0; r < block.rows; ++r) {
+            for (std::size_t c = 0; c < columns_.size(); ++c) {
+                cells[c].reset();
+                if (is_null(block, r, c)) continue;
+                cells[c].emplace();
+                phantomdb::append_text(*cells[c], columns_[c].type, block.columns[c][r], session_.formats());
+            }
+            to_.row(cells);
+        }
+    }
+
+    void pass_values(sql::row_block const& block) {
+        // Values that become text, such as ranges, get the default styles, which are exact and unambiguous.
+        phantomdb::format_settings settings;
+        settings.zone = session_.formats().zone;
+        settings.names = session_.formats().names;
+        settings.localized = session_.formats().localized;
+        std::vector<phantomdb::nullable_datum> values(columns_.size());
+        phantomdb::arena memory;
+        for (std::size_t r = 0; r < block.rows; ++r) {
+            memory.reset();
+            for (std::size_t c = 0; c < columns_.size(); ++c) {
+                if (is_null(block, r, c)) values[c] = {};
+                else values[c] = exported_value(columns_[c].type, block.columns[c][r], memory, settings);
+            }
+            to_.values(values);
+        }
+    }
+
     sql::session const& session_;
     receiver& to_;
     std::vector<sql::result_column> columns_;
@@ -86,9 +117,10 @@ public:
         try {
             session_.run(script, sink);
         } catch (phantomdb::error const& e) {
-            throw report_of(e);
+            throw sink.failure.value_or(report_of(e));
         }
     }
+    std::string time_zone() const override { return std::string(session_.formats().zone->name()); }
     void cancel() override { session_.cancel(); }
     char transaction_status() const override { return static_cast<char>(session_.status()); }
     bool has_standard_strings() const override { return session_.setting("standard_conforming_strings") == "on"; }

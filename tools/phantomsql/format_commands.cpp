@@ -11,6 +11,7 @@ void show_print_options(shell const& sh) {
     print_options const& options = sh.options;
     std::pair<char const*, std::string> const lines[] = {
         {"border", std::to_string(options.border)},
+        {"color", on_or_off(wants_color())},
         {"columns", options.width ? std::to_string(*options.width) : "auto"},
         {"expanded", options.expands_wide ? "auto" : on_or_off(options.expanded)},
         {"fieldsep", "'" + options.field_separator + "'"},
@@ -39,15 +40,19 @@ void change_print_option(shell& sh, std::string const& name, std::string const& 
         output_format const other = name == "a" ? output_format::unaligned : output_format::html;
         options.format = options.format == other ? output_format::table : other;
     } else if (name == "format") {
+        if (find_binary_format(value))
+            throw command_error("this format needs a file, as in \\g FILE." + value + " or \\o FILE." + value);
         if (!find_format(value))
             throw command_error(
                 "specify table, csv, tsv, spreadsheet, json, jsonl, markdown, html, unaligned or chart");
         options.format = *find_format(value);
+        sh.format_of_redirection.reset();
     } else if (name == "border") {
         if (value != "0" && value != "1" && value != "2") throw command_error("a border is 0, 1 or 2");
         options.border = count_of(value);
     } else if (name == "t" || name == "tuples_only") toggle(options.tuples_only, "Tuples only");
     else if (name == "timing") toggle(sh.timing, "Timing");
+    else if (name == "color") color_choice = switched(wants_color());
     else if (name == "footer") options.count = switched(options.count);
     else if (name == "null") options.null_text = value;
     else if (name == "title") options.title = value;
@@ -60,6 +65,13 @@ void change_print_option(shell& sh, std::string const& name, std::string const& 
     else throw command_error("there is no option \"" + name + "\"; \\pset lists them");
 }
 
+/// Scripts rely on `\o` keeping the current format for these endings, as psql does.
+bool keeps_current_format(std::string const& name) {
+    output_format const named = format_of_file(name);
+    return compression_of_file(name) == compression::none && named != output_format::tsv &&
+           named != output_format::jsonl;
+}
+
 }  // namespace
 
 void commands::set_print_option(command_call const& call) {
@@ -70,19 +82,20 @@ void commands::set_print_option(command_call const& call) {
 }
 
 void commands::redirect(command_call const& call) {
+    shell& sh = call.sh;
     std::string const name = call.rest.empty() ? std::string() : call.destination();
-    auto next = call.rest.empty() ? nullptr : std::make_unique<output_file>(name);
+    auto const previous = std::exchange(sh.results.file, name.empty() ? nullptr : std::make_unique<result_file>(name));
+    if (sh.options.format == std::exchange(sh.format_of_redirection, {})) sh.options.format = output_format::table;
     if (output_format const named = format_of_file(name);
-        named != output_format::table && call.sh.options.format == output_format::table) {
-        std::string const format = format_names[static_cast<int>(named)];
-        call.sh.tell({"NOTE",
-                      {},
-                      "\\o writes drawn tables to '" + name + "'; \\format " + format + " changes that",
-                      {},
-                      {},
-                      {}});
+        named != output_format::table && sh.options.format == output_format::table) {
+        if (keeps_current_format(name))
+            sh.note("\\o writes drawn tables to '" + name + "'; \\format " + format_names[static_cast<int>(named)] +
+                    " changes that");
+        else sh.format_of_redirection = sh.options.format = named;
     }
-    if (auto const previous = std::exchange(call.sh.results.file, std::move(next))) previous->close();
+    // A failure to close the previous file does not count against the next one.
+    scoped_value const suspended(sh.results.file, {});
+    if (previous) sh.attempt("\\" + call.name, [&] { previous->close(); });
 }
 
 }  // namespace phantomsql

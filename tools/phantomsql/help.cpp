@@ -21,6 +21,20 @@ What no option says is detected:
   rows=KEY               the array in a JSON object that holds the rows
 )";
 
+constexpr char const* export_help = R"(QUERY \g FILE                  one result
+\o FILE                        all results until the next \o
+\copy TABLE|(QUERY) to 'FILE' [csv|tsv|jsonl|parquet|xlsx|...]
+phantomsql DATABASE -c QUERY -o FILE [--format NAME]
+
+The file's ending chooses the format:
+
+  .csv .tsv .json .jsonl .md .html   text; add .gz or .zst to compress it
+  .parquet                           one result, with its types
+  .xlsx                              a sheet for each result
+
+An existing file is replaced only when a result is complete.
+)";
+
 /// The usual forms, each beginning with the words that it is found by.
 // clang-format off
 constexpr char const* statement_forms[] = {
@@ -100,6 +114,7 @@ void commands::help(command_call const& call) {
     std::string topic = lowered(bare_name(call.rest)), text;
     if (topic.empty()) return call.sh.results.write(list_of_commands());
     if (topic == "import") return call.sh.results.write(import_help);
+    if (topic == "export") return call.sh.results.write(export_help);
     if (topic.starts_with("drop ")) topic.resize(4);
     for (char const* const form : statement_forms) {
         if (lowered(form).starts_with(topic)) text.append(form).append("\n\n");

@@ -92,7 +92,7 @@ line_choices listed_choices(std::string const& head, std::size_t from, std::stri
     return choices;
 }
 
-line_choices command_choices(shell& sh, std::string const& head, std::size_t backslash) {
+line_choices command_choices(shell& sh, std::string const& line, std::string const& head, std::size_t backslash) {
     std::size_t const blank = head.find(' ', backslash);
     if (blank == head.npos) {
         std::string names;
@@ -104,6 +104,13 @@ line_choices command_choices(shell& sh, std::string const& head, std::size_t bac
     bool const copies_file =
         rule == "copy " && (lowered(head).find(" from ") != head.npos || lowered(head).find(" to ") != head.npos);
     if (rule == "FILE" || copies_file) return file_choices(head);
+    if (command != nullptr && command->run == commands::summarize &&
+        starts_query(sql::token_reader(head, blank).next()) && trimmed(head.substr(blank)).find(' ') != head.npos)
+        return sql_choices(sh, " ", line, blank, head.size());
+    if (command != nullptr && command->run == commands::help) {
+        line_choices topic = listed_choices(head, blank + 1, "import,export", ',');
+        if (topic.words.size() == 1 && sql_choices(sh, rule, head, blank, head.size()).words.empty()) return topic;
+    }
     return rule.ends_with(' ') ? sql_choices(sh, rule, head, blank, head.size())
                                : listed_choices(head, blank + 1, rule, ',');
 }
@@ -123,7 +130,8 @@ line_choices complete_line(shell& sh, std::string const& line, std::size_t curso
         for (auto const& variable : sh.variables.values) names += variable.first + " ";
         return listed_choices(head, at, names, ' ');
     }
-    if (backslash != head.npos && head.find('\n', backslash) == head.npos) return command_choices(sh, head, backslash);
+    if (backslash != head.npos && head.find('\n', backslash) == head.npos)
+        return command_choices(sh, line, head, backslash);
     return sql_choices(sh, sh.input.buffer, line, 0, cursor);
 }
 

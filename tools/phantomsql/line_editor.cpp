@@ -2,6 +2,8 @@
 
 #include "line_editor.hpp"
 
+#include "colors.hpp"
+#include "highlighting.hpp"
 #include "history_file.hpp"
 #include "outside.hpp"
 #include "text_width.hpp"
@@ -34,6 +36,7 @@ struct editor_state {
     std::size_t columns = 0;      ///< The width of the screen when the line was last drawn.
     bool has_escapes = false;     ///< Whether the terminal understands ANSI escape sequences.
     bool is_interrupted = false;  ///< Whether Ctrl-C was pressed during this line.
+    bool is_pasting = false;
 } editing;
 
 int const interrupts = ::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
@@ -68,6 +71,28 @@ std::size_t rows_above_cursor() {
     return rows;
 }
 
+/// Colors the prompt and the line that libedit has drawn.
+void paint_line() {
+    screen_size const size = screen();
+    int is_editing = 0;
+    el_get(editing.editor, EL_EDITMODE, &is_editing);
+    if (!has_color(STDOUT_FILENO) || is_editing == 0 || size.columns != editing.columns) return;
+    LineInfo const* const info = el_line(editing.editor);
+    std::string const typed(info->buffer, info->lastchar);
+    drawn_line line{editing.prompt + typed, editing.hooks.highlight(typed),
+                    editing.prompt.size() + static_cast<std::size_t>(info->cursor - info->buffer), size.rows,
+                    size.columns};
+    line.styles.insert(line.styles.begin(), editing.prompt.size(),
+                       editing.prompt.ends_with("!> ") ? style::error : style::strong);
+    std::fputs(repainted(line).c_str(), stdout);
+    std::fflush(stdout);
+}
+
+/// `paint_line` needs the prompt in the first column. These spaces wrap only if the cursor is in another one.
+void start_in_first_column() {
+    if (has_color(STDOUT_FILENO)) std::fputs((std::string(editing.columns, ' ') + "\r\033[K").c_str(), stdout);
+}
+
 /// Prints whole lines, and draws the prompt and the edited line again below them.
 void print_above_prompt(std::string const& lines) {
     std::string erase = "\n";
@@ -77,6 +102,7 @@ void print_above_prompt(std::string const& lines) {
     }
     std::fputs((erase + lines).c_str(), stdout);
     el_set(editing.editor, EL_REFRESH);
+    paint_line();
 }
 
 void update_idle_screen() {
@@ -91,6 +117,10 @@ void update_idle_screen() {
 /// Waits for a character. Returns 1, or 0 at the end of the input, or -1 after an error. After Ctrl-C it returns line ends, which
 /// first end a search or a key sequence and then the line.
 int read_character(EditLine* editor, wchar_t* character) {
+    // While more input is waiting, only the end of a line is worth painting.
+    pollfd input{STDIN_FILENO, POLLIN, 0};
+    bool const is_painted = !editing.is_interrupted && ::poll(&input, 1, 0) == 0;
+    if (is_painted) paint_line();
     for (std::mbstate_t state{};;) {
         pollfd waiting[]{{STDIN_FILENO, POLLIN, 0}, {interrupts, POLLIN, 0}};
         if (!editing.is_interrupted && ::poll(waiting, 2, news_interval_ms) < 0 && errno != EINTR) return -1;
@@ -107,6 +137,7 @@ int read_character(EditLine* editor, wchar_t* character) {
         ssize_t const count = ::read(STDIN_FILENO, &byte, 1);
         if (count < 0 && errno == EINTR) continue;
         if (count <= 0) return static_cast<int>(count);
+        if (!is_painted && !editing.is_pasting && (byte == '\n' || byte == '\r')) paint_line();
         constexpr auto invalid = static_cast<std::size_t>(-1), incomplete = static_cast<std::size_t>(-2);
         std::size_t result = std::mbrtowc(character, &byte, 1, &state);
         if (result == invalid) {  // The byte may still begin the next character.
@@ -177,10 +208,13 @@ unsigned char on_tab(EditLine* editor, std::wint_t) {
 unsigned char on_paste(EditLine* editor, std::wint_t) {
     constexpr std::wstring_view end_mark = L"\033[201~";
     std::wstring text;
+    editing.is_pasting = true;
     for (wchar_t c = 0, previous = 0; !text.ends_with(end_mark); previous = c) {
-        if (el_wgetc(editor, &c) != 1 || editing.is_interrupted) return CC_NORM;
+        if (el_wgetc(editor, &c) != 1 || editing.is_interrupted) break;
         if (c != L'\n' || previous != L'\r') text += c == L'\r' ? L'\n' : c;
     }
+    editing.is_pasting = false;
+    if (!text.ends_with(end_mark)) return CC_NORM;
     text.resize(text.size() - end_mark.size());
     el_winsertstr(editor, text.c_str());
     return CC_REFRESH;
@@ -216,8 +250,7 @@ bool may_hold_password(std::string const& statement) {
 }  // namespace
 
 line_editor::line_editor(std::string history_file, editor_hooks hooks) : history_file_(std::move(history_file)) {
-    char const* const terminal = std::getenv("TERM");
-    editing.has_escapes = terminal != nullptr && *terminal != '\0' && std::string_view(terminal) != "dumb";
+    editing.has_escapes = has_escapes(STDOUT_FILENO);
     editing.hooks = std::move(hooks);
     editing.editor = el_init("phantomsql", stdin, stdout, stderr);
     editing.entries = history_init();
@@ -249,6 +282,7 @@ std::optional<std::string> line_editor::read(std::string const& prompt) {
     sigaction(SIGINT, &mine, &before);
     // Raw mode begins before the prompt is shown, so that the terminal neither echoes nor interprets a key typed right after it.
     el_set(editing.editor, EL_PREP_TERM, 1);
+    start_in_first_column();
     set_bracketed_paste(true);
     int length = 0;
     char const* const typed = el_gets(editing.editor, &length);

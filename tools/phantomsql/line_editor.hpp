@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace phantomsql {
@@ -19,6 +20,7 @@ struct line_choices {
 struct editor_hooks {
     std::function<line_choices(std::string const& line, std::size_t cursor)> complete;
     std::function<std::string()> news;  ///< asked while nothing is typed; its lines are shown above the prompt
+    std::function<std::vector<std::string_view>(std::string const& line)> highlight;  ///< returns each byte's style
 };
 
 /// Only one may exist: the library below it has one terminal.

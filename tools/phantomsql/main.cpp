@@ -87,7 +87,7 @@ void prepare(shell& sh, invocation const& asked) {
     }
     if (!asked.data_files.empty())
         run_import(sh, {asked.data_files, asked.table, asked.import_options, asked.database.has_value()});
-    if (!asked.output.empty()) sh.results.file = std::make_unique<output_file>(asked.output);
+    if (!asked.output.empty()) sh.results.file = std::make_unique<result_file>(asked.output, asked.binary_output);
 }
 
 outcome carry_out(shell& sh, invocation const& asked) {
@@ -142,7 +142,7 @@ int main(int argc, char** argv) {
             refused.hint = hint;
         if (!asked.administration.empty() && asked.printing.format == output_format::json)
             std::cout << failure_as_json(refused);
-        std::cerr << format_report(refused, {}, isatty(2) != 0);
+        std::cerr << format_report(refused, {}, has_color(STDERR_FILENO));
         return static_cast<int>(outcome::lost);
     }
 }

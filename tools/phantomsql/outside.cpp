@@ -1,6 +1,8 @@
 #include "outside.hpp"
 
-#include "file_endings.hpp"
+#include "colors.hpp"
+#include "output_file.hpp"
+#include "text_width.hpp"
 #include "typed_copy.hpp"
 #include "words.hpp"
 
@@ -22,8 +24,6 @@
 
 namespace phantomsql {
 namespace {
-
-int open_pipes = 0;
 
 struct file_closer {
     void operator()(std::FILE* file) const { std::fclose(file); }
@@ -51,33 +51,6 @@ std::string from_environment(std::initializer_list<char const*> names, char cons
 }
 
 }  // namespace
-
-output_file::output_file(std::string const& name) : name_(name) {
-    require_writable_format(name);
-    std::fflush(stdout);
-    file_ = name.starts_with('|') ? popen(name.c_str() + 1, "we") : std::fopen(name.c_str(), "wbe");
-    if (file_ == nullptr) throw command_error("cannot write '" + name + "': " + std::strerror(errno));
-    // A handler, as other programs would inherit SIG_IGN.
-    if (name.starts_with('|') && open_pipes++ == 0) std::signal(SIGPIPE, [](int) {});
-}
-
-bool output_file::release() {
-    std::FILE* const file = std::exchange(file_, nullptr);
-    if (file == nullptr) return true;
-    if (!name_.starts_with('|')) {
-        bool const is_whole = std::ferror(file) == 0;
-        return std::fclose(file) == 0 && is_whole;
-    }
-    int const status = pclose(file);
-    if (--open_pipes == 0) std::signal(SIGPIPE, SIG_DFL);
-    return status <= 0;  // -1: it ended well, but before it had read all
-}
-
-void output_file::close() {
-    if (!release())
-        throw command_error(name_.starts_with('|') ? "'" + name_.substr(1) + "' failed"
-                                                   : "cannot write '" + name_ + "'");
-}
 
 bool open_file(std::ifstream& in, std::string const& path) {
     std::error_code ignored;
@@ -143,7 +116,7 @@ screen_size screen() {
 std::string const& pager_command() {
     static std::string const command = [] {
         std::string const line = from_environment({"PHANTOMSQL_PAGER", "PAGER"},
-                                                  from_environment({"TERM"}, "dumb") == "dumb" ? "" : "less -SX");
+                                                  from_environment({"TERM"}, "dumb") == "dumb" ? "" : default_pager);
         return line.empty() || output_of("command -v " + shell_word(line.substr(0, line.find(' ')))).empty()
                    ? std::string()
                    : line;
@@ -167,6 +140,14 @@ bool ask_user(std::string const& question, std::string& answer) {
     if (!has_answer) std::puts("");
     answer = trimmed(answer);
     return has_answer;
+}
+
+void show_progress_line(std::string const& text) {
+    static bool is_shown = false;
+    if ((text.empty() && !is_shown) || !has_escapes(STDERR_FILENO)) return;
+    is_shown = !text.empty();
+    std::size_t const columns = screen().columns;
+    std::fputs(("\033[K" + cut_to(on_one_line(text), columns > 1 ? columns - 1 : 79) + "\r").c_str(), stderr);
 }
 
 std::string time_now() {

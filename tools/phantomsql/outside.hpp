@@ -10,32 +10,6 @@
 
 namespace phantomsql {
 
-/// A file to write, or with `|` before it a command to write to. A command may stop reading at any time.
-/// The constructor refuses a name that promises a binary or compressed format.
-class output_file {
-public:
-    explicit output_file(std::string const& name);
-    ~output_file() { release(); }
-    output_file(output_file const&) = delete;
-    output_file& operator=(output_file const&) = delete;
-
-    void write(std::string_view text) {
-        is_empty_ = is_empty_ && text.empty();
-        std::fwrite(text.data(), 1, text.size(), file_);
-    }
-    bool is_empty() const { return is_empty_; }
-    void flush() { std::fflush(file_); }
-    /// Waits for the command. Throws if that failed, or if the file could not be written.
-    void close();
-
-private:
-    bool release();
-
-    std::string name_;
-    std::FILE* file_ = nullptr;
-    bool is_empty_ = true;
-};
-
 /// Opens a file to read; false for a directory, too.
 bool open_file(std::ifstream& in, std::string const& path);
 /// All of a file; of `-`, the standard input.
@@ -54,6 +28,7 @@ struct screen_size {
     std::size_t rows = 0, columns = 0;
 };
 screen_size screen();
+inline constexpr char const* default_pager = "less -SX";
 /// The user's pager, else less. Empty where it is not installed.
 std::string const& pager_command();
 
@@ -63,6 +38,8 @@ inline std::atomic<bool> was_interrupted = false;
 bool pause_for(double seconds);
 /// Asks at the terminal. False where Ctrl-C or Ctrl-D is the answer.
 bool ask_user(std::string const& question, std::string& answer);
+/// Shows a line on the terminal, in the place of the previous one. An empty text removes it.
+void show_progress_line(std::string const& text);
 /// "2024-01-31 13:45:00", local.
 std::string time_now();
 

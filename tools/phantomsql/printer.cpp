@@ -1,7 +1,10 @@
 #include "printer.hpp"
 
 #include "file_endings.hpp"
+#include "result_values.hpp"
 #include "words.hpp"
+
+#include <phantomdb/value/array.hpp>
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
@@ -36,6 +39,38 @@ bool has_separators(output_format format) {
 }
 
 std::string json_string(std::string const& text) { return boost::json::serialize(boost::json::string(text)); }
+
+std::string json_scalar(json_form form, std::string const& text) {
+    if (form == json_form::boolean) return text == "t" ? "true" : "false";
+    return form == json_form::json || (form == json_form::number && is_json_number(text)) ? text : json_string(text);
+}
+
+/// Appends one dimension of the array, starting at the element `next`, and advances `next`.
+void append_json_array(std::string& json, phantomdb::array_value const& array, json_form form, std::size_t dimension,
+                       std::size_t& next) {
+    json += '[';
+    for (std::int32_t i = 0; array.size() > 0 && i < array.dimension(dimension).length; ++i) {
+        if (i > 0) json += ", ";
+        if (dimension + 1 < array.dimensions()) {
+            append_json_array(json, array, form, dimension + 1, next);
+            continue;
+        }
+        phantomdb::nullable_datum const element = array[next++];
+        json += element.null ? "null" : json_scalar(form, std::string(element.value.t));
+    }
+    json += ']';
+}
+
+std::string json_value(result_column const& column, cell const& value) {
+    if (!value) return "null";
+    if (!phantomdb::is_array(column.type.id)) return json_scalar(column.in_json, *value);
+    phantomdb::arena memory;
+    std::string json;
+    std::size_t next = 0;
+    append_json_array(json, phantomdb::array_value(array_of_texts(column.type.id, *value, memory)), column.in_json, 0,
+                      next);
+    return json;
+}
 
 /// Text that stays text in HTML and, with backslashes before Markdown's signs, in a cell of Markdown.
 std::string marked_up(std::string_view text, bool is_markdown) {
@@ -80,21 +115,18 @@ std::string row_count_line(std::size_t rows) {
 std::string json_members(std::vector<result_column> const& columns, std::vector<cell> const& cells) {
     std::string line;
     for (std::size_t c = 0; c < cells.size(); ++c) {
-        line += (c == 0 ? "" : ", ") + json_string(columns[c].name) + ": ";
-        json_form const form = columns[c].in_json;
-        if (!cells[c]) line += "null";
-        else if (form == json_form::boolean) line += *cells[c] == "t" ? "true" : "false";
-        else if (form == json_form::json || (form == json_form::number && is_json_number(*cells[c]))) line += *cells[c];
-        else line += json_string(*cells[c]);
+        line += (c == 0 ? "" : ", ") + json_string(columns[c].name) + ": " + json_value(columns[c], cells[c]);
     }
     return line;
 }
 
-std::string printer::field(cell const& value, bool is_number) const {
+std::string printer::field(cell const& value, result_column const* column) const {
     if (options_.format == output_format::unaligned) return value.value_or(options_.null_text);
     if (!value) return {};
     if (options_.format == output_format::csv) return csv_field(*value, ",\"\r\n");
     if (options_.format == output_format::tsv) return csv_field(*value, "\t\"\r\n");
+    if (column != nullptr && column->type.id == phantomdb::type_id::boolean) return *value == "t" ? "TRUE" : "FALSE";
+    bool const is_number = column != nullptr && column->right_aligned;
     // Spreadsheets may also split at semicolons and tabs.
     return csv_field(!is_number && looks_like_formula(*value) ? "'" + *value : *value, ",;\t\"\r\n");
 }
@@ -109,7 +141,7 @@ std::string printer::separated(std::vector<cell> const& cells, bool are_names) c
     std::string line;
     for (std::size_t c = 0; c < cells.size(); ++c) {
         if (c > 0) line += between;
-        line += field(cells[c], !are_names && result_.columns[c].right_aligned);
+        line += field(cells[c], are_names ? nullptr : &result_.columns[c]);
     }
     return line + "\n";
 }
@@ -147,7 +179,7 @@ void printer::row(std::vector<cell> const& cells) {
             if (!options_.expanded) return write_(separated(cells, false));
             for (std::size_t c = 0; c < cells.size(); ++c) {
                 result_column const& column = result_.columns[c];
-                write_(field(column.name, false) + separator() + field(cells[c], column.right_aligned) + "\n");
+                write_(field(column.name, nullptr) + separator() + field(cells[c], &column) + "\n");
             }
             return;
         case output_format::jsonl: {

@@ -27,6 +27,7 @@ struct print_options {
     bool expands_wide = false;         ///< so where a table is too wide (\x auto)
     bool tuples_only = false;          ///< no headers, no counts (-t)
     bool count = true;                 ///< "(2 rows)" below a table
+    bool has_color = false;            ///< It affects only the format `table`.
     std::size_t border = 1;            ///< 0 blanks, 1 lines between columns, 2 a frame
     std::optional<std::size_t> width;  ///< tables are cut to it; 0 is no limit
     std::size_t screen_width = 0;      ///< 0 where there is no screen
@@ -56,8 +57,8 @@ public:
     void end();
 
 private:
-    /// Returns one value as the format writes it between separators.
-    std::string field(cell const& value, bool is_number) const;
+    /// Returns one value as the format writes it between separators. `column` is null for a name.
+    std::string field(cell const& value, result_column const* column) const;
     std::string separator() const;
     std::string separated(std::vector<cell> const& cells, bool are_names) const;
     std::string html_row(std::vector<cell> const& cells, std::string const& tag) const;

@@ -1,5 +1,6 @@
 #include "prompt.hpp"
 
+#include "highlighting.hpp"
 #include "typed_copy.hpp"
 
 #include <phantomdb/base/config.hpp>
@@ -16,6 +17,7 @@ constexpr char const* first_help = R"(Type SQL and end it with a semicolon. Tab 
 
   \d             list the tables; \d NAME describes one
   \import FILE   make a table of a CSV or JSON file
+  \summarize T   show the nulls, range and mean of each column
   \h STATEMENT   how a statement is written, as in \h create index
   \?             all commands
   \q             leave
@@ -52,7 +54,8 @@ outcome interact(shell& sh) {
     std::cout << "phantomsql " << phantomdb::version_text << " (\\? for help, \\q to quit)\n";
     line_editor editor(own_file("PHANTOMSQL_HISTORY", "~/.phantomsql_history"),
                        {[&](std::string const& line, std::size_t cursor) { return complete_line(sh, line, cursor); },
-                        [&] { return sh.take_notifications(); }});
+                        [&] { return sh.take_notifications(); },
+                        [&](std::string const& line) { return highlight_sql(sh.input.buffer, line); }});
     std::string entry;  // the lines of the statement begun
     scoped_value<decltype(sh.remember)> const remembering(sh.remember,
                                                           [&](std::string const& text) { entry = text + "\n"; });

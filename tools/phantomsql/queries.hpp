@@ -3,6 +3,8 @@
 
 #include "target.hpp"
 
+#include <phantomdb/catalog/token_reader.hpp>
+
 #include <functional>
 #include <string>
 #include <vector>
@@ -34,6 +36,26 @@ inline std::vector<std::vector<cell>> fetch(target& from, std::string const& tex
     std::vector<std::vector<cell>> rows;
     query(from, text, [&](std::vector<cell> const& cells) { rows.push_back(cells); });
     return rows;
+}
+
+/// Returns the columns of a query, without running it.
+inline std::vector<result_column> columns_of_query(target& in, std::string const& text) {
+    struct describer final : receiver {
+        std::vector<result_column> columns;
+        void begin(std::vector<result_column> const& described) override { columns = described; }
+        void row(std::vector<cell> const&) override {}
+        void complete(std::string_view) override {}
+        void notice(report const&) override {}
+        void copy_out(std::string_view) override {}
+        bool copy_in(std::string&) override { return false; }
+    } to;
+    in.run("SELECT * FROM (" + text + "\n) t LIMIT 0", to);
+    return to.columns;
+}
+
+inline bool starts_query(phantomdb::sql::token first) {
+    return first.is('(') || first.is_word("select") || first.is_word("with") || first.is_word("values") ||
+           first.is_word("table");
 }
 
 /// Runs `work` in a transaction, or under a savepoint of the user's: a failure leaves no trace, and the user's transaction goes on.

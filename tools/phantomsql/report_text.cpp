@@ -1,14 +1,19 @@
 #include "report_text.hpp"
 
+#include "colors.hpp"
 #include "printer.hpp"
 
 namespace phantomsql {
 
 std::string format_report(report const& said, std::string const& statement, bool colour) {
-    std::string red = colour && (said.severity == "ERROR" || said.severity == "FATAL" || said.severity == "PANIC")
-                          ? "\033[1;31m"
-                          : "";
-    std::string text = red + said.severity + ":" + (red.empty() ? "" : "\033[0m") + "  " + said.message + "\n";
+    auto const in_color = [&](std::string const& text, std::string_view chosen) {
+        return styled(text, colour ? chosen : style::plain);
+    };
+    bool const is_error = said.severity == "ERROR" || said.severity == "FATAL" || said.severity == "PANIC";
+    std::string_view const severity = is_error                     ? style::error
+                                      : said.severity == "WARNING" ? style::warning
+                                                                   : style::notice;
+    std::string text = in_color(said.severity + ":", severity) + "  " + said.message + "\n";
     if (said.position > 0 && !statement.empty()) {
         // Find the line of the character, and how far into it the character stands.
         std::size_t at = 0;
@@ -42,11 +47,11 @@ std::string format_report(report const& said, std::string const& statement, bool
             line = "..." + line.substr(cut);
             before = before - width + 3;
         }
-        text += head + line + "\n" + std::string(head.size() + before, ' ') + "^\n";
+        text += head + line + "\n" + std::string(head.size() + before, ' ') + in_color("^", severity) + "\n";
     }
-    if (!said.detail.empty()) text += "DETAIL:  " + said.detail + "\n";
-    if (!said.hint.empty()) text += "HINT:  " + said.hint + "\n";
-    if (!said.context.empty()) text += "CONTEXT:  " + said.context + "\n";
+    if (!said.detail.empty()) text += in_color("DETAIL:", style::strong) + "  " + said.detail + "\n";
+    if (!said.hint.empty()) text += in_color("HINT:", style::strong) + "  " + said.hint + "\n";
+    if (!said.context.empty()) text += in_color("CONTEXT:", style::strong) + "  " + said.context + "\n";
     return text;
 }
 

@@ -1,5 +1,6 @@
 #include "result_output.hpp"
 
+#include "result_values.hpp"
 #include "typed_copy.hpp"
 
 #include <unistd.h>
@@ -22,23 +23,93 @@ bool read_block(std::istream& from, std::string& bytes) {
 result_output::result_output(shell& owner)
     : options(owner.options),
       owner_(owner),
-      printer_([&owner](std::string_view text) { owner.results.write(text); }, options) {
+      printer_(
+          [this, &owner](std::string_view text) {
+              if (options.has_color && options.format == output_format::table) owner.results.write_colored(text);
+              else owner.results.write(text);
+          },
+          options) {
+    options.has_color = !owner.results.file && has_color(STDOUT_FILENO);
     if (!owner.results.file) options.screen_width = screen().columns;
     if (!options.width && owner.results.is_watched && !owner.results.may_page()) options.width = options.screen_width;
 }
 
-result_output::~result_output() { typed_copy::end(); }
+result_output::~result_output() {
+    typed_copy::end();
+    show_progress_line({});
+}
+
+row_form result_output::form() const {
+    if (options.format != output_format::chart && owner_.results.file && owner_.results.file->takes_values())
+        return row_form::values;
+    bool const is_json = options.format == output_format::json || options.format == output_format::jsonl;
+    return is_json ? row_form::typed_text : row_form::text;
+}
 
 void result_output::begin(std::vector<result_column> const& columns) {
     open_ = true;
+    if (form() == row_form::values) {
+        heading_ = table_heading{columns, options.title, owner_.connection().time_zone(), !options.tuples_only};
+        return;
+    }
     if (options.format == output_format::spreadsheet) owner_.results.write_byte_order_mark();
     printer_.begin(columns);
 }
 
+void result_output::begin_in_file(bool has_values) {
+    if (!heading_) return;
+    table_heading heading = *std::exchange(heading_, std::nullopt);
+    for (result_column& column : heading.columns)
+        column.type = has_values ? exported_type(column.type) : phantomdb::sql_type{phantomdb::type_id::text};
+    owner_.results.file->begin(heading);
+}
+
+void result_output::row(std::vector<cell> const& cells) {
+    if (form() != row_form::values) {
+        printer_.row(cells);
+        if (owner_.results.file) count_row(owner_.results.file->bytes());
+        return;
+    }
+    // The shell's own tables, such as a profile, have only text.
+    begin_in_file(false);
+    std::vector<phantomdb::nullable_datum> texts(cells.size());
+    for (std::size_t c = 0; c < cells.size(); ++c) {
+        if (cells[c]) texts[c] = phantomdb::datum(std::string_view(*cells[c]));
+    }
+    values(texts);
+}
+
+void result_output::values(std::span<phantomdb::nullable_datum const> row) {
+    begin_in_file(true);
+    owner_.results.file->row(row);
+    count_row(owner_.results.file->bytes());
+}
+
+void result_output::count_row(output_file const& file) {
+    file.check();
+    if (++written_rows_ % 1024 != 0 || !file.is_regular() || owner_.quiet) return;
+    auto const now = std::chrono::steady_clock::now();
+    if (now < next_progress_) return;
+    next_progress_ = now + std::chrono::milliseconds(200);
+    show_progress_line(std::to_string(written_rows_) + " rows so far for " + file.name());
+}
+
+void result_output::end_rows() {
+    if (form() != row_form::values) return printer_.end();
+    begin_in_file(true);
+    for (std::string const& note : owner_.results.file->end()) owner_.note(note);
+}
+
+void result_output::complete_copy(std::string_view tag) {
+    has_copied_out_ = true;
+    complete(tag);
+}
+
 void result_output::complete(std::string_view tag) {
     bool const has_rows = std::exchange(open_, false);
+    show_progress_line({});
     try {
-        if (has_rows) printer_.end();
+        if (has_rows) end_rows();
     } catch (command_error const& failure) {
         owner_.complain(failure.what());
     }
@@ -50,13 +121,23 @@ void result_output::complete(std::string_view tag) {
         return;
     // A file of rows is to hold nothing else.
     if (has_copied_out_) std::puts(std::string(tag).c_str());
-    else owner_.results.write(std::string(tag) + "\n");
+    else if (form() != row_form::values) owner_.results.write(std::string(tag) + "\n");
 }
 
 void result_output::copy_out(std::string_view bytes) {
     has_copied_out_ = true;
+    if (copy_to == nullptr && form() == row_form::values) {
+        throw report{"ERROR",
+                     "0A000",
+                     "COPY cannot write into '" + owner_.results.file->bytes().name() + "'",
+                     {},
+                     "Use a query, such as TABLE NAME, in the place of COPY.",
+                     {}};
+    }
     if (copy_to != nullptr) copy_to->write(bytes);
     else owner_.results.write_through(bytes);
+    if (copy_to != nullptr || owner_.results.file)
+        count_row(copy_to != nullptr ? *copy_to : owner_.results.file->bytes());
 }
 
 bool result_output::copy_in(std::string& bytes) {

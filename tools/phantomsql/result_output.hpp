@@ -3,7 +3,9 @@
 
 #include "shell.hpp"
 
+#include <chrono>
 #include <iosfwd>
+#include <optional>
 #include <string>
 
 namespace phantomsql {
@@ -21,16 +23,29 @@ public:
     std::istream* copy_from = nullptr;
     bool copy_from_script = false;  ///< the data ends with a line "\."
 
+    row_form form() const override;
     void begin(std::vector<result_column> const& columns) override;
-    void row(std::vector<cell> const& cells) override { printer_.row(cells); }
+    void row(std::vector<cell> const& cells) override;
+    void values(std::span<phantomdb::nullable_datum const> row) override;
     void complete(std::string_view tag) override;
+    /// Reports the end of an export to a file of its own.
+    void complete_copy(std::string_view tag);
     void notice(report const& said) override { owner_.tell(said); }
     void copy_out(std::string_view bytes) override;
     bool copy_in(std::string& bytes) override;
 
 private:
+    /// Starts the result in a binary file. This waits for the first row, so that an early error leaves no empty sheet.
+    void begin_in_file(bool has_values);
+    void end_rows();
+    /// Counts a row that went to the file. Throws `report` if the file cannot be written.
+    void count_row(output_file const& file);
+
     shell& owner_;
     printer printer_;
+    std::optional<table_heading> heading_;  ///< It is set until `begin_in_file`.
+    std::size_t written_rows_ = 0;
+    std::chrono::steady_clock::time_point next_progress_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
     bool open_ = false, has_copied_out_ = false;
     bool copy_begun_ = false, copy_ended_ = false;
 };
@@ -40,6 +55,7 @@ struct kept_rows final : result_output, whole_result {
     explicit kept_rows(shell& owner) : result_output(owner) {
         options.format = output_format::csv;
     }  // which has no tags
+    row_form form() const override { return row_form::text; }
     void begin(std::vector<result_column> const& described) override {
         columns = described;
         rows.clear();

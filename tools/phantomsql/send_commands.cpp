@@ -1,6 +1,7 @@
 // Commands that run or edit the statement begun, or else the last one.
 
 #include "commands.hpp"
+#include "confirmation.hpp"
 #include "result_output.hpp"
 
 #include <unistd.h>
@@ -36,23 +37,23 @@ void commands::send(command_call const& call) {
     if (call.name == "g" && call.rest.empty() && sh.input.buffer.empty() && !sh.input.is_interactive) return;
     std::string const statement = statement_to_send(sh);
     if (call.rest.starts_with('(')) throw command_error("options in parentheses are not supported; use \\pset");
+    if (!confirm_statement(sh, statement)) return;
     scoped_value const expanded(sh.options.expanded, sh.options.expanded || call.name == "gx");
     if (call.rest.empty()) {
         sh.execute(statement);
         return;
     }
     std::string const name = call.destination();
-    scoped_value const redirected(sh.results.file, std::make_unique<output_file>(name));
-    scoped_value const format(sh.options.format,
-                              sh.options.format == output_format::table ? format_of_file(name) : sh.options.format);
-    sh.execute(statement);
-    sh.results.file->close();
+    scoped_value const redirected(sh.results.file, std::make_unique<result_file>(name));
+    bool const is_chosen = sh.options.format != output_format::table && sh.options.format != sh.format_of_redirection;
+    scoped_value const format(sh.options.format, is_chosen ? sh.options.format : format_of_file(name));
+    if (sh.execute(statement)) sh.results.file->close();
 }
 
 void commands::send_into_variables(command_call const& call) {
     std::string const statement = statement_to_send(call.sh), prefix = call.word();
     kept_rows result(call.sh);
-    if (!call.sh.execute(statement, result)) return;
+    if (!confirm_statement(call.sh, statement) || !call.sh.execute(statement, result)) return;
     if (result.rows.size() != 1)
         throw command_error(result.rows.empty() ? "no rows returned" : "more than one row returned");
     for (std::size_t c = 0; c < result.columns.size(); ++c)
@@ -62,11 +63,12 @@ void commands::send_into_variables(command_call const& call) {
 void commands::send_and_run(command_call const& call) {
     shell& sh = call.sh;
     kept_rows result(sh);
-    if (!sh.execute(statement_to_send(sh), result)) return;
+    std::string const generator = statement_to_send(sh);
+    if (!confirm_statement(sh, generator) || !sh.execute(generator, result)) return;
     for (auto const& row : result.rows) {
         for (cell const& statement : row) {
             if (was_interrupted || sh.result() == outcome::lost) return;
-            if (statement && !sh.execute(*statement) && sh.stop_on_error) return;
+            if (statement && confirm_statement(sh, *statement) && !sh.execute(*statement) && sh.stop_on_error) return;
         }
     }
 }
@@ -74,6 +76,7 @@ void commands::send_and_run(command_call const& call) {
 void commands::chart(command_call const& call) {
     std::string const statement = statement_to_send(call.sh), shape = call.word();
     if (!shape.empty() && shape != "bar" && shape != "line") throw command_error("specify bar or line");
+    if (!confirm_statement(call.sh, statement)) return;
     result_output to(call.sh);
     to.options.format = output_format::chart;
     to.options.shape = shape.empty() ? chart_shape::fitting : shape == "bar" ? chart_shape::bars : chart_shape::lines;
@@ -91,6 +94,7 @@ void commands::watch(command_call const& call) {
         else interval = word.starts_with("i=") || word.starts_with("interval=") ? value : word;
     }
     double const seconds = seconds_of(interval);
+    if (!confirm_statement(sh, statement)) return;
     scoped_value const unpaged(sh.results.pager, pager_use::off);
     for (std::size_t round = 0; round < times && (round == 0 || pause_for(seconds)); ++round) {
         result_output to(sh);

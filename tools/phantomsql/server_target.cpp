@@ -1,5 +1,7 @@
 // A server as a target, through libpq.
 
+#include "queries.hpp"
+#include "server_columns.hpp"
 #include "target.hpp"
 #include "words.hpp"
 
@@ -34,12 +36,19 @@ report report_of(PGresult const* from) {
     return made;
 }
 
-bool is_number(Oid type) {
-    constexpr Oid numbers[] = {20, 21, 23, 26, 700, 701, 790, 1700};
-    for (Oid n : numbers) {
-        if (n == type) return true;
+/// Returns whether the text is one statement that may return rows of any type.
+bool is_one_query(std::string_view text) {
+    phantomdb::sql::token_reader reader(text);
+    phantomdb::sql::token const first = reader.next();
+    bool const is_change = first.is_word("insert") || first.is_word("update") || first.is_word("delete");
+    bool has_rows = starts_query(first) || first.is_word("fetch") || first.is_word("execute") || first.is_word("call");
+    bool has_ended = false;
+    for (auto token = first; !token.text.empty(); token = reader.next()) {
+        if (has_ended) return false;
+        has_ended = token.is(';');
+        has_rows = has_rows || (is_change && token.is_word("returning"));
     }
-    return false;
+    return has_rows;
 }
 
 class server_target final : public target {
@@ -64,33 +73,47 @@ public:
     server_target& operator=(server_target const&) = delete;
 
     void run(std::string_view script, receiver& to) override {
+        server_columns columns;
+        send(std::string(script), to.form(), columns);
         receiver_ = &to;
-        if (PQsendQuery(connection_, std::string(script).c_str()) == 0) fail_connection();
-        PQsetSingleRowMode(connection_);
         bool begun = false;
         std::optional<report> failed;
+        // After a failure of the receiver, the rest of the answer is read and dropped.
+        auto const deliver = [&](auto const& work) {
+            try {
+                if (!failed) work();
+            } catch (report const& thrown) {
+                failed = thrown;
+                cancel();
+            }
+        };
         while (result r{PQgetResult(connection_)}) {
             switch (PQresultStatus(r.get())) {
                 case PGRES_SINGLE_TUPLE:
                 case PGRES_TUPLES_OK:
-                    if (!begun) begin(r.get(), to);
-                    begun = true;
-                    pass_rows(r.get(), to);
-                    if (PQresultStatus(r.get()) == PGRES_TUPLES_OK) {
-                        to.complete(PQcmdStatus(r.get()));
-                        begun = false;
-                    }
+                    deliver([&] {
+                        if (!begun) to.begin(columns.begin(r.get(), to.form()));
+                        pass_rows(r.get(), columns, to);
+                        begun = PQresultStatus(r.get()) == PGRES_SINGLE_TUPLE;
+                        if (!begun) to.complete(PQcmdStatus(r.get()));
+                    });
                     break;
-                case PGRES_COMMAND_OK: to.complete(PQcmdStatus(r.get())); break;
+                case PGRES_COMMAND_OK: deliver([&] { to.complete(PQcmdStatus(r.get())); }); break;
                 case PGRES_EMPTY_QUERY: to.complete(""); break;
-                case PGRES_COPY_OUT: copy_out(to); break;
+                case PGRES_COPY_OUT:
+                    copy_out([&](std::string_view bytes) { deliver([&] { to.copy_out(bytes); }); });
+                    break;
                 case PGRES_COPY_IN: copy_in(to); break;
                 default:
+                    if (PQstatus(connection_) == CONNECTION_BAD) throw failed.value_or(report_of(r.get()));
                     if (!failed) failed = report_of(r.get());
-                    if (PQstatus(connection_) == CONNECTION_BAD) throw *failed;
             }
         }
         if (failed) throw *failed;
+    }
+    std::string time_zone() const override {
+        char const* const setting = PQparameterStatus(connection_, "TimeZone");
+        return setting == nullptr ? "UTC" : setting;
     }
     void cancel() override {
         char words[256];
@@ -162,20 +185,30 @@ private:
         lost.detail = last_words_;
         throw lost;
     }
-    static void begin(PGresult const* r, receiver& to) {
-        std::vector<result_column> columns;
-        for (int c = 0; c < PQnfields(r); ++c) {
-            Oid const type = PQftype(r, c);
-            bool const number = is_number(type);
-            columns.push_back({PQfname(r, c), number,
-                               number                        ? json_form::number
-                               : type == 16                  ? json_form::boolean
-                               : type == 114 || type == 3802 ? json_form::json
-                                                             : json_form::text});
-        }
-        to.begin(columns);
+    /// A receiver that needs types has the statement described first, because no query can run while rows arrive.
+    void send(std::string const& script, row_form form, server_columns& columns) {
+        if (form != row_form::text && transaction_status() != 'E' && is_one_query(script))
+            columns.prepare(*this, describe(script).get(), form);
+        int const is_sent = columns.needs_binary_transfer() ? PQsendQueryParams(connection_, script.c_str(), 0, nullptr,
+                                                                                nullptr, nullptr, nullptr, 1)
+                                                            : PQsendQuery(connection_, script.c_str());
+        if (is_sent == 0) fail_connection();
+        PQsetSingleRowMode(connection_);
     }
-    static void pass_rows(PGresult const* r, receiver& to) {
+    result describe(std::string const& statement) {
+        receiver_ = nullptr;  // Running the statement repeats its notices.
+        result answer{PQprepare(connection_, "", statement.c_str(), 0, nullptr)};
+        if (PQresultStatus(answer.get()) == PGRES_COMMAND_OK) answer.reset(PQdescribePrepared(connection_, ""));
+        if (PQstatus(connection_) == CONNECTION_BAD) fail_connection();
+        if (PQresultStatus(answer.get()) != PGRES_COMMAND_OK) throw report_of(answer.get());
+        last_words_.clear();
+        return answer;
+    }
+    static void pass_rows(PGresult const* r, server_columns& columns, receiver& to) {
+        if (to.form() == row_form::values) {
+            for (int row = 0; row < PQntuples(r); ++row) to.values(columns.values(r, row));
+            return;
+        }
         std::vector<cell> cells(static_cast<std::size_t>(PQnfields(r)));
         for (int row = 0; row < PQntuples(r); ++row) {
             for (int c = 0; c < PQnfields(r); ++c) {
@@ -186,11 +219,11 @@ private:
             to.row(cells);
         }
     }
-    void copy_out(receiver& to) {
+    void copy_out(text_sink const& write) {
         char* bytes = nullptr;
         int size = 0;
         while ((size = PQgetCopyData(connection_, &bytes, 0)) > 0) {
-            to.copy_out({bytes, static_cast<std::size_t>(size)});
+            write({bytes, static_cast<std::size_t>(size)});
             PQfreemem(bytes);
         }
     }

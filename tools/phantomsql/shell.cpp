@@ -3,6 +3,8 @@
 #include "shell.hpp"
 
 #include "commands.hpp"
+#include "confirmation.hpp"
+#include "hints.hpp"
 #include "report_text.hpp"
 #include "result_output.hpp"
 #include "unicode_buffer.hpp"
@@ -24,18 +26,23 @@ void shell::connect(std::unique_ptr<target> to) {
 
 void shell::tell(report const& said, std::string const& statement) {
     std::fflush(stdout);
-    std::cerr << input.source << format_report(said, statement, isatty(2) != 0) << std::flush;
+    show_progress_line({});
+    std::cerr << input.source << format_report(said, statement, has_color(STDERR_FILENO)) << std::flush;
 }
 
 void shell::fail(report const& failure, std::string const& statement) {
+    if (results.file) results.file->fail(!input.is_interactive);
     results.flush();
-    tell(failure, statement);
+    report shown = failure;
+    if (shown.hint.empty()) shown.hint = hint_for_statement(statement, failure);
+    tell(shown, statement);
     result_ = failure.severity == "FATAL" ? outcome::lost : outcome::failed;
     ++failures_;
 }
 
 void shell::complain(std::string const& message) {
     std::fflush(stdout);
+    if (results.file) results.file->fail(!input.is_interactive);
     std::cerr << input.source << message << std::endl;
     if (result_ != outcome::lost) result_ = outcome::failed;
     ++failures_;
@@ -98,6 +105,7 @@ void shell::set_variable(std::string const& name, cell const& value) {
     if (!is_variable_name(name)) throw command_error("invalid variable name: \"" + name + "\"");
     if (name == "ON_ERROR_STOP" || name == "QUIET")
         (name == "QUIET" ? quiet : stop_on_error) = value && (value->empty() || truth_of(*value));
+    if (name == "CONFIRM_ALL_ROWS") confirms_all_rows = !value || value->empty() || truth_of(*value);
     // A script that counts on these must not run without them.
     if (name == "AUTOCOMMIT" && value && !truth_of(*value))
         throw command_error("AUTOCOMMIT cannot be turned off; use BEGIN");
@@ -122,6 +130,10 @@ bool shell::feed_line(std::string line) {
     using stop = statement_splitter::stop;
     ++input.line_number;
     std::size_t const failures_before = failures_;
+    if (!input.is_skipping() && input.splitter.is_blank() && is_dot_command(line)) {
+        complain(dot_command_message(line));
+        return input.is_interactive || !stop_on_error;
+    }
     std::size_t replaced_until = 0;  // the value of a variable is not searched for others
     for (std::size_t at = 0;;) {
         bool const skips = input.is_skipping();
@@ -146,7 +158,8 @@ bool shell::feed_line(std::string line) {
             if (end) replaced_until = *end;
             else keep(line.substr(at++, 1));
         } else if (reason == stop::semicolon) {
-            if (!skips) execute(take_statement());
+            if (std::string const statement = skips ? "" : take_statement(); confirm_statement(*this, statement))
+                execute(statement);
         } else if (line[at + 1] == ';' || line[at + 1] == ':') {
             keep(line.substr(at + 1, 1));
             at += 2;
@@ -210,7 +223,13 @@ bool shell::run_file(std::string const& path) {
         complain("phantomsql: cannot read '" + path + "'");
         return !stop_on_error;
     }
-    return run_script(in, path);
+    if (compression_of_file(path) == compression::none) return run_script(in, path);
+    bool stay = !stop_on_error;
+    attempt(path, [&] {
+        decompressed_stream text(in, path);
+        stay = run_script(text, path);
+    });
+    return stay;
 }
 
 bool shell::run_text(std::string const& text) {

@@ -66,9 +66,12 @@ public:
     bool quiet = false;          ///< no command tags
     bool stop_on_error = false;  ///< a script ends at its first error (-v ON_ERROR_STOP=1)
     bool timing = false;
-    bool is_leaving = false;  ///< set by a command: this input ends
+    bool confirms_all_rows = true;  ///< It is the variable CONFIRM_ALL_ROWS.
+    bool is_leaving = false;        ///< set by a command: this input ends
     print_options options;
     result_stream results;
+    /// It is the format that the name of the `\o` file has selected, which ends with that file.
+    std::optional<output_format> format_of_redirection;
     variable_set variables;
     input_state input;
     std::string last_statement;
@@ -90,10 +93,11 @@ public:
     bool attempt(std::string const& name, std::function<void()> const& work);
     void complain(std::string const& message);
     void tell(report const& said, std::string const& statement = {});
+    void note(std::string const& message) { tell({"NOTE", {}, message, {}, {}, {}}); }
     /// The lines that tell of notifications which have come.
     std::string take_notifications();
 
-    /// Throws `command_error` for a wrong name, or a wrong value of ON_ERROR_STOP or QUIET.
+    /// Throws `command_error` for a wrong name, or a wrong value of a variable that the shell reads.
     void set_variable(std::string const& name, cell const& value);
     /// Takes the statement that was begun; without one, gives the last.
     std::string take_statement();

@@ -1,5 +1,6 @@
 // Results as aligned text.
 
+#include "colors.hpp"
 #include "printer.hpp"
 
 #include <algorithm>
@@ -7,6 +8,14 @@
 
 namespace phantomsql {
 namespace {
+
+std::string in_style(print_options const& options, std::string_view text, std::string_view chosen) {
+    return styled(text, options.has_color ? chosen : style::plain);
+}
+
+std::string_view style_of_value(result_column const& column, cell const& value) {
+    return !value ? style::faint : column.right_aligned ? style::number : style::plain;
+}
 
 void print_expanded(whole_result const& result, print_options const& options, text_sink const& write) {
     std::size_t names = 0, values = 0;
@@ -27,13 +36,14 @@ void print_expanded(whole_result const& result, print_options const& options, te
             if (head.size() <= names + 1) head += std::string(names + 1 - head.size(), '-') + "+";
             if (options.room() > 0) whole = std::min(whole, options.room());
             if (head.size() < whole) head += std::string(whole - head.size(), '-');
-            write(head + "\n");
+            write(in_style(options, head, style::faint) + "\n");
         }
         for (std::size_t c = 0; c < row.size(); ++c) {
             bool first = true;
             for (auto const& line : lines_of(row[c] ? std::string_view(*row[c]) : options.null_text)) {
-                write(padded(first ? on_one_line(result.columns[c].name) : std::string(), names, false) + " | " + line +
-                      "\n");
+                std::string const name = padded(first ? on_one_line(result.columns[c].name) : "", names, false);
+                write(in_style(options, name, style::strong) + in_style(options, " | ", style::faint) +
+                      in_style(options, line, style_of_value(result.columns[c], row[c])) + "\n");
                 first = false;
             }
         }
@@ -84,10 +94,10 @@ public:
 
 private:
     std::vector<std::string> lines_in(cell const& value) const { return lines_of(value ? *value : options_.null_text); }
-    char const* before(std::size_t column) const {
-        return options_.border == 0 ? "" : column == 0 && options_.border == 1 ? " " : "| ";
+    std::string before(std::size_t column) const {
+        return options_.border == 0 ? "" : column == 0 && options_.border == 1 ? " " : bar_ + " ";
     }
-    char const* line_end() const { return options_.border == 2 ? "|\n" : "\n"; }
+    std::string line_end() const { return options_.border == 2 ? bar_ + "\n" : "\n"; }
 
     std::string rule() const {
         std::string line;
@@ -95,15 +105,15 @@ private:
             if (c > 0) line += options_.border == 0 ? ' ' : '+';
             line.append(widths_[c] + (options_.border == 0 ? 0 : 2), '-');
         }
-        return options_.border == 2 ? "+" + line + "+\n" : line + "\n";
+        return in_style(options_, options_.border == 2 ? "+" + line + "+" : line, style::faint) + "\n";
     }
 
     std::string names() const {
         std::string line;
         for (std::size_t c = 0; c < widths_.size(); ++c) {
             std::string const name = cut_to(on_one_line(result_.columns[c].name), widths_[c]);
-            line +=
-                before(c) + padded(padded(name, (widths_[c] + display_width(name)) / 2, true), widths_[c] + 1, false);
+            std::string const centered = padded(name, (widths_[c] + display_width(name)) / 2, true);
+            line += before(c) + in_style(options_, padded(centered, widths_[c] + 1, false), style::strong);
         }
         return line + line_end();
     }
@@ -119,7 +129,8 @@ private:
                 bool const ends_line = c + 1 == cells.size() && options_.border < 2 && !continues;
                 std::string text = h < cells[c].size() ? std::move(cells[c][h]) : std::string();
                 if (is_cut_) text = cut_to(text, widths_[c]);
-                lines.append(before(c)).append(ends_line && !right ? text : padded(text, widths_[c], right));
+                if (!ends_line || right) text = padded(text, widths_[c], right);
+                lines.append(before(c)).append(in_style(options_, text, style_of_value(result_.columns[c], row[c])));
                 if (!ends_line) lines += continues ? '+' : ' ';
             }
             lines += line_end();
@@ -129,6 +140,7 @@ private:
 
     whole_result const& result_;
     print_options const& options_;
+    std::string bar_ = in_style(options_, "|", style::faint);
     std::vector<std::size_t> widths_;
     bool is_cut_ = false;
 };
