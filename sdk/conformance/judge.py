@@ -202,8 +202,17 @@ class Play:
         check_answer(answer if "error" in answer else self.send_transact([[]], {})[0], step)
         self.connect({})
 
+    def execute(self, step: Json) -> None:
+        op = next(iter(step))
+        check_answer(self.runner.send(op, sql=step[op], parameters=step.get("parameters", [])), step)
+
+    select = execute
+
+    def copy(self, step: Json) -> None:
+        check_answer(self.runner.send("copy", name="people", id=step["copy"], to=step["to"]), step)
+
     def documents(self, step: Json) -> None:
-        request: Json = {"name": "people", "options": {}, "within": None, **step}
+        request: Json = {"name": "people", "arguments": [], "options": {}, "within": None, **step}
         check_answer(self.runner.send("documents", **request), step)
 
     def watch(self, step: Json) -> None:

@@ -4,6 +4,7 @@ All happens in a copy of sdk/ outside the checkout, which is also a git reposito
 kept between runs, in the cache.
 """
 
+import json
 import os
 import re
 import shutil
@@ -32,6 +33,7 @@ class Language(ABC):
     drivers: list[str]  # arguments of the runner
     orms: list[str]  # likewise, and folders of samples/
     rules: str  # the package's copy of rules.json
+    ddl: str  # the package's copy of ddl.json
 
     def __init__(self, work: Path, cache: Path, version: str) -> None:
         self.work, self.cache, self.version = work, cache, version
@@ -75,6 +77,8 @@ class Language(ABC):
         self.cache.mkdir(parents=True, exist_ok=True)
         products = shutil.ignore_patterns("node_modules", "dist", "target", "Cargo.lock", "__pycache__", ".*_cache")
         shutil.copytree(SDK, self.sdk, ignore=products, copy_function=shutil.copy)
+        for name in ("package.json", ".gitignore"):  # npm reads these when it installs from git
+            shutil.copy(SDK.parent / name, self.repository)
         self.git("init")
         self.git("add", ".")
         self.git("commit", "-m", "The SDKs")
@@ -106,7 +110,7 @@ class Language(ABC):
 
 class Python(Language):
     name, drivers, orms = "python", ["sync", "async"], ["sqlalchemy", "django"]
-    rules = "src/phantomdb/rules.json"
+    rules, ddl = "src/phantomdb/rules.json", "src/phantomdb/ddl.json"
 
     def install(self) -> None:
         self.need((3, 11), sys.executable, "--version")
@@ -150,7 +154,7 @@ class Python(Language):
 
 class JavaScript(Language):
     name, drivers, orms = "javascript", ["pg"], ["sequelize"]
-    rules = "src/rules.json"
+    rules, ddl = "src/rules.json", "src/ddl.json"
 
     def install(self) -> None:
         self.need((20, 3), "node", "--version")
@@ -167,17 +171,19 @@ class JavaScript(Language):
         for project in ("conformance/javascript", "samples/sequelize"):
             self.run("tsc", "--project", project)
 
-        self.git("branch", "npm", self.git("commit-tree", "-m", "As git subtree splits it", "HEAD:sdk/javascript"))
         write(self.work / "git/package.json", "{}")
         write(self.work / "git/first.mjs", self.program)
-        self.run(
-            "npm", "install", f"git+{self.repository.as_uri()}#npm", cwd=self.work / "git", PATH=os.environ["PATH"]
-        )
-        self.run("node", "--eval", "require('phantomdb').connect.name", cwd=self.work / "git")
+        self.run("npm", "install", f"git+{self.repository.as_uri()}", cwd=self.work / "git", PATH=os.environ["PATH"])
+        script = "require('phantomdb').connect.name; require('phantomdb/testing').Server.name"
+        self.run("node", "--eval", script, cwd=self.work / "git")
 
     def lint(self) -> None:
         self.run("biome", "ci", "--error-on-warnings", "--colors=off")
         self.run("publint", "run", "--strict", self.work / f"phantomdb-{self.version}.tgz")
+        root = json.loads((SDK.parent / "package.json").read_text().replace("build/npm", "dist"))
+        own = json.loads((self.package / "package.json").read_text())
+        differing = {name for name in root | own if root.get(name) != own.get(name)} - {"//", "scripts"}
+        assert not differing, f"package.json and sdk/javascript/package.json differ in {differing}"
 
     def first_program(self, source: str) -> Command:
         return ["node", f"{self.repository if source == 'file' else self.work / 'git'}/first.mjs"]
@@ -194,7 +200,7 @@ class JavaScript(Language):
 
 class Go(Language):
     name, drivers, orms = "go", ["pgx"], ["gorm"]
-    rules = "internal/retry/rules.json"
+    rules, ddl = "internal/retry/rules.json", "ddl.json"
     HOME = "github.com/phantomdb/phantomdb"
     MODULE = f"{HOME}/sdk/go"
 
@@ -254,7 +260,7 @@ class Go(Language):
 
 class Rust(Language):
     name, drivers, orms = "rust", ["tokio"], ["diesel"]
-    rules = "src/rules.json"
+    rules, ddl = "src/rules.json", "src/ddl.json"
     # One workspace, so that the dependencies are built once.
     WORKSPACE = """
         workspace = { resolver = "3", members = ["rust", "conformance/rust", "samples/diesel", "file", "git"] }

@@ -84,6 +84,8 @@ class Suite:
         if name == "javascript":
             self.check(name, "testing", "lets Node end without close()", self.forgets_close)
             self.check(name, "package", "chooses hosts as libpq does and refuses what JSON loses", self.parameters)
+        if name == "go":
+            self.check(name, "package", "writes instants and refuses what JSON loses", self.go_tests)
         # The server comes last, as its last check damages the installed package.
         for on in ["postgres", "cluster", "server"] if self.options.postgres else ["cluster", "server"]:
             with tempfile.TemporaryDirectory(prefix="phantomdb-stage-") as folder, servers.ending_all():
@@ -100,6 +102,8 @@ class Suite:
             story = self.shop_fails_over if stage.name == "cluster" else self.shop
             self.check(orm, stage.name, "the sample", partial(story, stage, orm))
         if stage.name == "server":
+            if language.name == "python":
+                self.check("python", stage.name, "cursors and Python's own types", partial(self.python_tests, stage))
             for source in ("file", "git"):
                 self.check(
                     language.name,
@@ -115,6 +119,7 @@ class Suite:
     def compare_copies(self) -> None:
         package = SDK / self.language.name
         assert (package / self.language.rules).read_text() == (SDK / "rules.json").read_text(), "copy sdk/rules.json"
+        assert (package / self.language.ddl).read_text() == (SDK / "ddl.json").read_text(), "copy sdk/ddl.json"
         for block in ("sql", self.language.name):
             expect(code_block(package / "README.md", block), code_block(MANUAL, block), "README.md")
 
@@ -156,6 +161,13 @@ class Suite:
 
     def parameters(self) -> None:
         self.language.run("node", "conformance/javascript/dist/parameters.mjs")
+
+    def go_tests(self) -> None:
+        self.language.run("go", "test", "-vet=off", ".", cwd=self.language.package)
+
+    def python_tests(self, stage: Stage) -> None:
+        stage.reset()
+        self.language.run(sys.executable, "conformance/python/collection_tests.py", DATABASE_URL=stage.url())
 
     def first_program(self, stage: Stage, source: str) -> None:
         stage.reset(code_block(MANUAL, "sql"))

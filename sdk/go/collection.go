@@ -20,18 +20,20 @@ type Querier interface {
 }
 
 // Collection is a table with _id and doc jsonb, whose documents are T by encoding/json. A field for the key is
-// tagged `json:"_id,omitempty"`. Each method is one statement, which only [Transact] repeats.
+// tagged `json:"_id,omitempty"`. Each read or write is one statement, which only [Transact] repeats.
+//
+// A [time.Time] in a document, filter or change is written in UTC with milliseconds, as in the other SDKs.
 type Collection[T any] struct {
 	source Querier
 	name   string
 }
 
-// NewCollection returns the collection of this name, as SQL writes it. It does not create the table.
+// NewCollection returns the collection of this name, as SQL writes it. [Collection.Create] creates its table.
 func NewCollection[T any](source Querier, name string) Collection[T] {
 	return Collection[T]{source, name}
 }
 
-// DocumentOption is an option of Find, Update or UpdateOne. The server refuses those that do not apply.
+// DocumentOption is an option of a collection's method. The server refuses those that do not apply.
 type DocumentOption func(M)
 
 // Sort orders by path, up (1) or down (-1). Further ones break ties.
@@ -48,18 +50,27 @@ func Fields(paths M) DocumentOption { return func(options M) { options["fields"]
 // Skip leaves out the first n documents.
 func Skip(n int) DocumentOption { return func(options M) { options["skip"] = n } }
 
-// Limit takes at most n documents.
+// Limit takes at most n documents. Unlike in MongoDB, 0 takes none.
 func Limit(n int) DocumentOption { return func(options M) { options["limit"] = n } }
 
 // Upsert inserts a document if none matches.
 func Upsert() DocumentOption { return func(options M) { options["upsert"] = true } }
+
+// ArrayFilters gives the conditions for the $[name] steps of a change's paths.
+func ArrayFilters(filters ...M) DocumentOption {
+	return func(options M) { options["arrayFilters"] = filters }
+}
 
 // GiveBefore has UpdateOne return the document as it was.
 func GiveBefore() DocumentOption { return func(options M) { options["give"] = "before" } }
 
 // Insert returns the document's _id: a string or a [json.Number].
 func (c Collection[T]) Insert(ctx context.Context, document T) (any, error) {
-	return first(c.InsertMany(ctx, []T{document}))
+	text, err := marshal(&document)
+	if err != nil {
+		return nil, err
+	}
+	return first(call[any](ctx, c, "to_jsonb(_id)", "insert", []json.RawMessage{text}))
 }
 
 // InsertMany inserts all or none, and returns their _ids in order.
@@ -80,6 +91,13 @@ func (c Collection[T]) Find(ctx context.Context, filter M, options ...DocumentOp
 	return call[T](ctx, c, "doc", "find", filter, apply(M{}, options))
 }
 
+// FindOne returns the first match, or [pgx.ErrNoRows].
+func (c Collection[T]) FindOne(ctx context.Context, filter M, options ...DocumentOption) (T, error) {
+	one := apply(M{}, options)
+	one["limit"] = 1
+	return first(call[T](ctx, c, "doc", "find", filter, one))
+}
+
 // Update changes all that match, and returns how many matched or were inserted. The change is an [M] or a whole T.
 func (c Collection[T]) Update(ctx context.Context, filter M, change any, options ...DocumentOption) (int64, error) {
 	return first(call[int64](ctx, c, "to_jsonb(count(*))", "update", filter, change, apply(M{}, options)))
@@ -95,6 +113,13 @@ func (c Collection[T]) UpdateOne(ctx context.Context, filter M, change any, opti
 // Delete deletes all that match, and returns how many.
 func (c Collection[T]) Delete(ctx context.Context, filter M) (int64, error) {
 	return first(call[int64](ctx, c, "to_jsonb(count(*))", "delete", filter))
+}
+
+// DeleteOne deletes the first match and returns it, or [pgx.ErrNoRows].
+func (c Collection[T]) DeleteOne(ctx context.Context, filter M, options ...DocumentOption) (T, error) {
+	one := apply(M{}, options)
+	one["give"], one["limit"] = "before", 1
+	return first(call[T](ctx, c, "doc", "delete", filter, one))
 }
 
 // Count returns how many documents match.
@@ -130,11 +155,13 @@ func first[V any](values []V, err error) (value V, _ error) {
 	return values[0], nil
 }
 
+var literalEscapes = strings.NewReplacer(`'`, `''`, `\`, `\\`)
+
 // call selects one column of JSON from a function of the server.
 func call[V, T any](ctx context.Context, c Collection[T], column, function string, arguments ...any) ([]V, error) {
-	query := fmt.Sprintf("select %s from phantom.%s('%s'", column, function, strings.ReplaceAll(c.name, "'", "''"))
+	query := fmt.Sprintf("select %s from phantom.%s(E'%s'", column, function, literalEscapes.Replace(c.name))
 	for i, argument := range arguments {
-		text, err := json.Marshal(argument)
+		text, err := marshal(argument)
 		if err != nil {
 			return nil, err
 		}

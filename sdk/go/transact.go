@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/phantomdb/phantomdb/sdk/go/internal/retry"
 )
@@ -58,6 +59,26 @@ func Transact[T any](ctx context.Context, db *DB, work func(context.Context, pgx
 		return zero, err
 	}
 	return value, nil
+}
+
+// Execute runs one statement in a transaction of its own, with the retries and errors of [Transact].
+// The pool's Exec, which a DB also has, never retries.
+func (db *DB) Execute(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
+	return Transact(ctx, db, func(ctx context.Context, tx pgx.Tx) (pgconn.CommandTag, error) {
+		return tx.Exec(ctx, sql, args...)
+	})
+}
+
+// QueryAll runs one statement as [DB.Execute] does, and returns its rows. scan converts each row, and can be
+// [pgx.RowTo], [pgx.RowToStructByName] or [pgx.RowToMap], for example.
+func QueryAll[T any](ctx context.Context, db *DB, scan pgx.RowToFunc[T], sql string, args ...any) ([]T, error) {
+	return Transact(ctx, db, func(ctx context.Context, tx pgx.Tx) ([]T, error) {
+		rows, err := tx.Query(ctx, sql, args...)
+		if err != nil {
+			return nil, err
+		}
+		return pgx.CollectRows(rows, scan)
+	})
 }
 
 // Outcome is what became of a transaction.

@@ -76,7 +76,7 @@ begin read only; select from phantom.find('people') for update; rollback;
 -- Wrong calls
 select * from phantom.find('poeple');
 --> ERROR:  42P01: collection "poeple" does not exist
---> HINT:  CREATE TABLE poeple (_id text PRIMARY KEY DEFAULT uuidv7()::text, doc jsonb NOT NULL) makes a collection.
+--> HINT:  CREATE TABLE poeple (_id text PRIMARY KEY DEFAULT uuidv7()::text, doc jsonb NOT NULL) makes a collection. In an SDK, call the collection's create method.
 select * from phantom.find('pg_class');
 --> ERROR:  42809: "pg_class" is not a collection
 --> DETAIL:  A collection is a table with the primary key _id (text, bigint or uuid) and a column doc of type jsonb.

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -26,6 +28,8 @@ type object = phantomdb.M
 
 type request struct {
 	Op, URL, ID, Documents, Name, Within string
+	To, SQL                              string
+	Parameters                           []any
 	Program, Setup                       string
 	Size, Times, Seeds                   int
 	Clients                              [][]string
@@ -86,6 +90,19 @@ func (r request) obey(ctx context.Context) (any, error) {
 		return r.transact(ctx), nil
 	case "outcome":
 		return db.Outcome(ctx, r.ID)
+	case "execute":
+		tag, err := db.Execute(ctx, r.SQL, r.Parameters...)
+		return tag.RowsAffected(), err
+	case "select":
+		return phantomdb.QueryAll(ctx, db, pgx.RowTo[string], r.SQL, r.Parameters...)
+	case "copy":
+		c := phantomdb.NewCollection[object](db, r.Name)
+		document, err := c.Get(ctx, r.ID)
+		if err != nil {
+			return nil, err
+		}
+		document["_id"] = r.To
+		return c.Insert(ctx, document)
 	case "hunt":
 		return nil, r.hunt(ctx)
 	case "health":
@@ -211,8 +228,46 @@ func (r request) watch(ctx context.Context) (any, error) {
 }
 
 func argument[T any](r request, index int) (value T) {
-	if err := json.Unmarshal(r.Arguments[index], &value); err != nil {
+	decoder := json.NewDecoder(bytes.NewReader(r.Arguments[index]))
+	decoder.UseNumber()
+	if err := decoder.Decode(&value); err != nil {
 		log.Fatal(err)
+	}
+	return tagged(value).(T)
+}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		log.Fatal(err)
+	}
+	return value
+}
+
+// tagged converts objects such as {"#decimal": "1.10"} to the values that they stand for.
+func tagged(value any) any {
+	switch container := value.(type) {
+	case []object:
+		for _, element := range container {
+			tagged(element)
+		}
+	case []any:
+		for i, element := range container {
+			container[i] = tagged(element)
+		}
+	case object:
+		for key, member := range container {
+			switch text, _ := member.(string); key {
+			case "#instant":
+				return must(time.Parse(time.RFC3339, text))
+			case "#decimal":
+				return json.Number(text)
+			case "#float":
+				return must(strconv.ParseFloat(text, 64))
+			case "#uuid":
+				return text
+			}
+			container[key] = tagged(member)
+		}
 	}
 	return value
 }
@@ -220,6 +275,28 @@ func argument[T any](r request, index int) (value T) {
 func (r request) documents(ctx context.Context, source phantomdb.Querier) (any, error) {
 	c := phantomdb.NewCollection[object](source, r.Name)
 	switch r.Documents {
+	case "create":
+		if idType, ok := r.Options["id_type"].(string); ok {
+			return nil, c.Create(ctx, phantomdb.IDType(idType))
+		}
+		return nil, c.Create(ctx, phantomdb.TextID)
+	case "create_index":
+		var keys []phantomdb.IndexKey
+		for _, pair := range argument[[][]any](r, 0) {
+			if pair[1] == json.Number("1") {
+				keys = append(keys, phantomdb.Ascending(pair[0].(string)))
+			} else {
+				keys = append(keys, phantomdb.Descending(pair[0].(string)))
+			}
+		}
+		if r.Options["unique"] == true {
+			return c.CreateUniqueIndex(ctx, keys...)
+		}
+		return c.CreateIndex(ctx, keys...)
+	case "find_one":
+		return c.FindOne(ctx, argument[object](r, 0), r.documentOptions()...)
+	case "delete_one":
+		return c.DeleteOne(ctx, argument[object](r, 0), r.documentOptions()...)
 	case "insert":
 		return c.Insert(ctx, argument[object](r, 0))
 	case "insert_many":
@@ -229,7 +306,7 @@ func (r request) documents(ctx context.Context, source phantomdb.Querier) (any, 
 	case "find":
 		return c.Find(ctx, argument[object](r, 0), r.documentOptions()...)
 	case "update":
-		return c.Update(ctx, argument[object](r, 0), r.Arguments[1], r.documentOptions()...)
+		return c.Update(ctx, argument[object](r, 0), argument[object](r, 1), r.documentOptions()...)
 	case "update_one":
 		return c.UpdateOne(ctx, argument[object](r, 0), r.Arguments[1], r.documentOptions()...)
 	case "delete":
@@ -258,6 +335,12 @@ func (r request) documentOptions() (options []phantomdb.DocumentOption) {
 			options = append(options, phantomdb.Limit(int(value.(float64))))
 		case "upsert":
 			options = append(options, phantomdb.Upsert())
+		case "array_filters":
+			var filters []object
+			for _, filter := range value.([]any) {
+				filters = append(filters, filter.(object))
+			}
+			options = append(options, phantomdb.ArrayFilters(filters...))
 		case "give":
 			options = append(options, phantomdb.GiveBefore())
 		}

@@ -2,7 +2,16 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type pg from 'pg';
-import { collection, connect, type Database, type Isolation, kind, type TransactOptions, watch } from 'phantomdb';
+import {
+  collection,
+  connect,
+  type Database,
+  Decimal,
+  type Isolation,
+  kind,
+  type TransactOptions,
+  watch,
+} from 'phantomdb';
 import { optionsFromUrl, transact } from 'phantomdb/sequelize';
 import { Sequelize, type Transaction } from 'sequelize';
 import { type Hunt, hunt } from './hunt.mjs';
@@ -17,6 +26,9 @@ interface Request extends Hunt {
   isolation: Isolation | null;
   read_only: boolean;
   id: string;
+  to: string;
+  sql: string;
+  parameters: string[];
   documents: string;
   name: string;
   since: string | null;
@@ -32,6 +44,16 @@ let db: Database;
 let orm: Sequelize;
 const viaOrm = process.argv[2] === 'sequelize';
 const thrown = () => Object.assign(new Error('thrown by work'), { code: 'ECONNRESET', syscall: 'read' });
+
+const camelCase = (name: string) => name.replace(/_(.)/, (_, letter) => letter.toUpperCase());
+
+/** Converts an object such as `{"#decimal": "1.10"}` to the value that it stands for. */
+function tagged(_: string, value: Record<string, string> | null): unknown {
+  if (value?.['#instant']) return new Date(value['#instant']);
+  if (value?.['#decimal']) return new Decimal(value['#decimal']);
+  if (value?.['#float']) return Number(value['#float']);
+  return value?.['#uuid'] ?? value;
+}
 
 function answer(result: Promise<unknown>): Promise<object> {
   return result.then(
@@ -114,9 +136,19 @@ const operations = {
     }
     return { changes, position: feed.position };
   },
+  execute: async ({ sql, parameters }: Request) => (await db.execute(sql, parameters)).rowCount,
+  select: async ({ sql, parameters }: Request) => (await db.query(sql, parameters)).map((row) => Object.values(row)[0]),
+  async copy({ name, id, to }: Request) {
+    const target = collection(db, name, { decimals: true });
+    return target.insert({ ...(await target.get(id)), _id: to });
+  },
   documents(request: Request) {
-    const method = request.documents.replace(/_(.)/, (_, letter) => letter.toUpperCase());
-    const options = { ...request.options, sort: request.options.sort && Object.fromEntries(request.options.sort) };
+    const method = camelCase(request.documents);
+    const named = Object.entries(request.options).map(([name, value]) => [camelCase(name), value]);
+    const options = {
+      ...Object.fromEntries(named),
+      sort: request.options.sort && Object.fromEntries(request.options.sort),
+    };
     const work = async (source: Database | pg.PoolClient) => {
       const target = collection(source, request.name);
       const value = await Reflect.get(target, method).call(target, ...request.arguments, options);
@@ -128,6 +160,6 @@ const operations = {
 };
 
 for await (const line of createInterface({ input: process.stdin })) {
-  const request: Request = JSON.parse(line);
+  const request: Request = JSON.parse(line, tagged);
   console.log(JSON.stringify(await answer(operations[request.op](request))));
 }

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import type pg from 'pg';
-import { collection, connect } from 'phantomdb';
+import { collection, connect, Decimal } from 'phantomdb';
 import { optionsFromUrl } from 'phantomdb/sequelize';
 import { Sequelize } from 'sequelize';
 
@@ -105,6 +105,14 @@ test('documents hold only what JSON can', async () => {
     sent.push(...values);
     return { rows: [] };
   };
+  class Secret {
+    readonly #value = 1;
+    get value() {
+      return this.#value;
+    }
+  }
+  const cycle: unknown[] = [];
+  cycle.push(cycle);
   const things = collection({ query } as unknown as pg.ClientBase, 'things');
   const lost = [
     Number.NaN,
@@ -120,16 +128,44 @@ test('documents hold only what JSON can', async () => {
     new Set([1]).values(),
     Symbol(),
     () => 1,
+    Object(Number.NaN),
+    { toJSON: () => Number.NaN },
+    { [Symbol('or')]: 1 },
+    new Secret(),
+    new Blob(['x']),
+    new Date(8.64e15),
+    cycle,
   ];
   for (const value of lost) {
-    await assert.rejects(things.insert({ nested: { value } }), TypeError);
+    await assert.rejects(things.insert({ nested: { value } }), /^TypeError: "nested\.value(\.0)?" is /);
     await assert.rejects(things.update({}, { $set: { value } }), TypeError);
     await assert.rejects(things.delete({ value }), TypeError);
   }
+  await assert.rejects(things.find({}, { limit: Number.NaN }), /"limit" is NaN/);
+  await assert.rejects(things.update({}, {}, { arrayFilters: [{ x: undefined }] }), /"arrayFilters.0.x" is undefined/);
   assert.equal(sent.length, 0);
   class Point {
     x = 1;
   }
   await things.insert({ absent: undefined, none: null, day: new Date(0), point: new Point() });
   assert.deepEqual(sent, ['[{"none":null,"day":"1970-01-01T00:00:00.000Z","point":{"x":1}}]']);
+});
+
+test('decimals and large integers keep their digits', async () => {
+  const stored = '{"n":[1.10,-9007199254740993,7],"text":"\\\\\\" 2.5 \\u0001"}';
+  let sent: string[] = [];
+  const query = async (_: string, values: string[]) => {
+    sent = values;
+    return { rows: [{ value: stored }] };
+  };
+  const things = collection({ query } as unknown as pg.ClientBase, 'things', { decimals: true });
+  const document = await things.get(1);
+  assert.deepEqual(document, { n: [new Decimal('1.10'), -9007199254740993n, 7], text: '\\" 2.5 \x01' });
+  await things.insert(document);
+  assert.deepEqual(sent, [`[${stored}]`]);
+  for (const digits of ['1,"admin":true', '', 'NaN', '1.', '1\n', 0.1]) {
+    assert.throws(() => new Decimal(digits as string), TypeError);
+  }
+  assert.throws(() => (new Decimal('1.10') as unknown as number) + 1, TypeError);
+  assert.ok(new Decimal('9.5') < new Decimal('10.5'));
 });

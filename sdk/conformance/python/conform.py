@@ -9,7 +9,10 @@ import time
 from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
+from datetime import datetime
+from decimal import Decimal
 from typing import Any
+from uuid import UUID
 
 import phantomdb
 import psycopg
@@ -17,6 +20,12 @@ from hunt import hunt
 from psycopg.conninfo import conninfo_to_dict
 
 Json = dict[str, Any]
+TAGS: dict[str, Callable[[str], object]] = {
+    "#instant": datetime.fromisoformat,
+    "#decimal": Decimal,
+    "#uuid": UUID,
+    "#float": float,
+}
 
 
 def answer(action: Callable[[], object]) -> Json:
@@ -93,6 +102,12 @@ class Script:
         return value
 
 
+def tagged(members: Json) -> object:
+    """Converts an object such as {"#decimal": "1.10"} to the value that it stands for."""
+    tag = next(iter(members), "")
+    return TAGS[tag](members[tag]) if tag in TAGS else members
+
+
 def call_collection(source: Any, request: Json) -> Any:
     options = {name: dict(value) if name == "sort" else value for name, value in request["options"].items()}
     method = getattr(phantomdb.collection(source, request["name"]), request["documents"])
@@ -155,6 +170,16 @@ class Blocking:
         watch = phantomdb.watch(self.db, request["name"], request["since"])
         changes = [shown(change) for change in itertools.islice(watch, request["times"])]
         return {"changes": changes, "position": watch.position}
+
+    def execute(self, request: Json) -> object:
+        return self.wait(self.db.execute(request["sql"].replace("$1", "%s"), request["parameters"])).rowcount
+
+    def select(self, request: Json) -> object:
+        return [row[0] for row in self.wait(self.db.query(request["sql"].replace("$1", "%s"), request["parameters"]))]
+
+    def copy(self, request: Json) -> object:
+        target = phantomdb.collection(self.db, request["name"], decimals=True)
+        return self.wait(target.insert(self.wait(target.get(request["id"])) | {"_id": request["to"]}))
 
     def documents(self, request: Json) -> object:
         if request["within"]:
@@ -258,7 +283,7 @@ def main() -> None:
         return answer(lambda: getattr(runner, request["op"])(request))
 
     for line in sys.stdin:
-        print(json.dumps(obey(json.loads(line))), flush=True)
+        print(json.dumps(obey(json.loads(line, object_hook=tagged))), flush=True)
 
 
 if __name__ == "__main__":

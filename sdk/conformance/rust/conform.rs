@@ -1,5 +1,6 @@
 //! The runner of the Rust SDK: conform tokio|diesel. See ../README.md.
 
+mod documents;
 mod hunt;
 
 use std::io;
@@ -11,9 +12,12 @@ use diesel::r2d2::ConnectionManager;
 use diesel::sql_types::Text;
 use diesel::{PgConnection, RunQueryDsl};
 use phantomdb::diesel::{Pool, transact_with};
-use phantomdb::{Collection, Database, DocumentOptions, Error, Isolation, Options, Result, TransactOptions, Tx};
-use serde_json::{Map, Value, from_value, json};
+use phantomdb::tokio_postgres::types::ToSql;
+use phantomdb::{Database, Error, Isolation, Options, Result, TransactOptions, Tx};
+use serde_json::{Map, Value, json};
 use tokio::sync::{Mutex, Notify};
+
+use crate::documents::documents;
 
 const NAP: Duration = Duration::from_millis(300);
 
@@ -29,6 +33,9 @@ struct Request {
     isolation: Option<String>,
     read_only: bool,
     id: String,
+    to: String,
+    sql: String,
+    parameters: Vec<String>,
     documents: String,
     name: String,
     since: Option<String>,
@@ -78,6 +85,7 @@ fn thrown() -> Error {
 }
 
 async fn obey(request: &Request, backend: &mut Option<Backend>) -> Result<Value> {
+    let parameters: Vec<_> = request.parameters.iter().map(|text| text as &(dyn ToSql + Sync)).collect();
     match (request.op.as_str(), &*backend) {
         ("connect", _) => {
             *backend = Some(connect(request).await?);
@@ -101,6 +109,16 @@ async fn obey(request: &Request, backend: &mut Option<Backend>) -> Result<Value>
                 changes.push(json!([change.table, change.operation, change.before, change.after, change.document()]));
             }
             Ok(json!({"changes": changes, "position": watch.position()}))
+        }
+        ("execute", Some(Backend::Tokio(db))) => Ok(db.execute(&request.sql, &parameters).await?.into()),
+        ("select", Some(Backend::Tokio(db))) => {
+            Ok(db.query(&request.sql, &parameters).await?.iter().map(|row| row.get::<_, String>(0)).collect())
+        }
+        ("copy", Some(Backend::Tokio(db))) => {
+            let collection = db.collection::<Value>(&request.name);
+            let mut document = collection.get(&request.id).await?.unwrap_or_default();
+            document["_id"] = json!(request.to);
+            collection.insert(&document).await
         }
         ("documents", Some(Backend::Tokio(db))) => {
             let Some(ending) = &request.within else { return documents(request, db.collection(&request.name)).await };
@@ -220,32 +238,4 @@ impl Script {
         }
         Ok(value)
     }
-}
-
-async fn documents(request: &Request, collection: Collection<'_>) -> Result<Value> {
-    let (first, second) = (request.arguments[0].clone(), request.arguments[1].clone());
-    let options = request.options.clone().into_iter().try_fold(DocumentOptions::new(), add_option)?;
-    Ok(match request.documents.as_str() {
-        "insert" => collection.insert(&first).await?,
-        "insert_many" => collection.insert_many(&from_value::<Vec<_>>(first)?).await?.into(),
-        "get" => collection.get(first).await?.into(),
-        "find" => collection.find(first, options).await?.into(),
-        "update" => collection.update(first, second, options).await?.into(),
-        "update_one" => collection.update_one(first, second, options).await?.into(),
-        "delete" => collection.delete(first).await?.into(),
-        "count" => collection.count(first).await?.into(),
-        "distinct" => Value::Array(collection.distinct(&from_value::<String>(first)?, second).await?),
-        _ => Value::Array(collection.aggregate(first).await?),
-    })
-}
-
-fn add_option(options: DocumentOptions, (name, value): (String, Value)) -> Result<DocumentOptions> {
-    Ok(match name.as_str() {
-        "sort" => from_value::<Vec<(String, i8)>>(value)?.iter().fold(options, |all, (path, way)| all.sort(path, *way)),
-        "fields" => options.fields(value),
-        "skip" => options.skip(from_value(value)?),
-        "limit" => options.limit(from_value(value)?),
-        "upsert" => options.upsert(),
-        _ => options.give_before(),
-    })
 }

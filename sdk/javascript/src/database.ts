@@ -110,6 +110,28 @@ export class Database {
     return transact(this.#backend, work, options);
   }
 
+  /**
+   * Runs SQL in a transaction of its own, with the retries and errors of `transact`. Returns pg's result, which has
+   * `rowCount` and `rows`. Text without `values` may hold several statements, and the result is then the last one's.
+   */
+  async execute<R extends pg.QueryResultRow = pg.QueryResultRow>(
+    text: string,
+    values: readonly unknown[] = [],
+    options: TransactOptions = {},
+  ): Promise<pg.QueryResult<R>> {
+    const results = await this.transact((tx) => tx.query<R>(text, values as unknown[]), options);
+    return Array.isArray(results) ? results.at(-1) : results;
+  }
+
+  /** Runs SQL as `execute` does, and returns the rows. */
+  async query<R extends pg.QueryResultRow = pg.QueryResultRow>(
+    text: string,
+    values: readonly unknown[] = [],
+    options: TransactOptions = {},
+  ): Promise<R[]> {
+    return (await this.execute<R>(text, values, options)).rows;
+  }
+
   /** What became of a transaction. Servers remember for a day; after that it is `'unknown'`. */
   outcome(transactionId: string, limits: Limits = {}): Promise<Outcome> {
     return outcome(this.#backend, transactionId, limits);

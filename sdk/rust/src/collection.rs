@@ -2,15 +2,17 @@
 
 use std::marker::PhantomData;
 
-use deadpool_postgres::{ClientWrapper, Pool};
+use deadpool_postgres::ClientWrapper;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::{Map, Value, json, to_value};
+use serde_json::{Map, Value, json};
 use tokio_postgres::types::ToSql;
 
-use crate::{Database, Result, Tx};
+use crate::ddl::{self, IdType};
+use crate::json::to_value;
+use crate::{Database, Error, Result, Tx};
 
-/// Options of `find`, `update` and `update_one`. The server refuses those that do not apply.
+/// Options of a collection's methods. The server refuses those that do not apply.
 #[derive(Clone, Debug, Default)]
 #[must_use]
 pub struct DocumentOptions(Map<String, Value>);
@@ -39,7 +41,7 @@ impl DocumentOptions {
         self.set("skip", count)
     }
 
-    /// Takes at most so many documents.
+    /// Takes at most so many documents. Unlike in MongoDB, 0 takes none.
     pub fn limit(self, count: u64) -> Self {
         self.set("limit", count)
     }
@@ -47,6 +49,11 @@ impl DocumentOptions {
     /// Inserts a document if none matches.
     pub fn upsert(self) -> Self {
         self.set("upsert", true)
+    }
+
+    /// Gives the array of conditions for the `$[name]` steps of a change's paths.
+    pub fn array_filters(self, filters: Value) -> Self {
+        self.set("arrayFilters", filters)
     }
 
     /// Has `update_one` return the document as it was.
@@ -62,12 +69,12 @@ impl DocumentOptions {
 
 #[derive(Clone, Debug)]
 enum Source<'a> {
-    Pool(Pool),
+    Database(Database),
     Transaction(&'a ClientWrapper),
 }
 
 /// A table with `_id` and `doc jsonb`, whose documents are `T` by serde.
-/// Each method is one statement, which only [`Database::transact`] repeats.
+/// Each read or write is one statement, which only [`Database::transact`] repeats.
 #[derive(Clone, Debug)]
 pub struct Collection<'a, T = Value> {
     source: Source<'a>,
@@ -78,7 +85,7 @@ pub struct Collection<'a, T = Value> {
 impl Database {
     /// The collection of this name, as SQL writes it.
     pub fn collection<T>(&self, name: &str) -> Collection<'static, T> {
-        Collection { source: Source::Pool(self.pool().clone()), name: name.into(), document: PhantomData }
+        Collection { source: Source::Database(self.clone()), name: name.into(), document: PhantomData }
     }
 }
 
@@ -89,10 +96,48 @@ impl Tx {
     }
 }
 
+impl<T> Collection<'_, T> {
+    /// Creates the collection unless it exists. Documents without an `_id` get one of `id_type`.
+    pub async fn create(&self, id_type: IdType) -> Result<()> {
+        let name = &self.name;
+        match &self.source {
+            Source::Transaction(client) => ddl::create_collection(client, name, id_type).await,
+            Source::Database(database) => {
+                database.transact(|tx| async move { ddl::create_collection(&tx, name, id_type).await }).await
+            }
+        }
+    }
+
+    /// Creates an index unless an equal one exists, and returns its name. Each path ascends (1) or descends (-1).
+    pub async fn create_index(&self, keys: &[(&str, i8)]) -> Result<String> {
+        self.define_index(keys, false).await
+    }
+
+    /// Is [`Collection::create_index`] for an index in which no two documents may share a value.
+    pub async fn create_unique_index(&self, keys: &[(&str, i8)]) -> Result<String> {
+        self.define_index(keys, true).await
+    }
+
+    async fn define_index(&self, keys: &[(&str, i8)], unique: bool) -> Result<String> {
+        if keys.is_empty() {
+            return Err(Error::other("an index needs at least one path"));
+        }
+        let name = &self.name;
+        let keys: &Value = &keys.iter().map(|&(path, direction)| json!({ path: direction })).collect();
+        match &self.source {
+            Source::Transaction(client) => ddl::create_index(client, name, keys, unique).await,
+            Source::Database(database) => {
+                database.transact(|tx| async move { ddl::create_index(&tx, name, keys, unique).await }).await
+            }
+        }
+    }
+}
+
 impl<T: Serialize + DeserializeOwned> Collection<'_, T> {
     /// Returns the document's `_id`: a string or a number.
     pub async fn insert(&self, document: &T) -> Result<Value> {
-        Ok(self.insert_many(std::slice::from_ref(document)).await?.pop().unwrap_or_default())
+        let documents = Value::Array(vec![to_value(document)?]);
+        Ok(self.select("to_jsonb(_id)", "insert", &[documents]).await?.pop().unwrap_or_default())
     }
 
     /// Inserts all or none. Returns their `_id`s, in order.
@@ -108,6 +153,11 @@ impl<T: Serialize + DeserializeOwned> Collection<'_, T> {
     /// The documents that match.
     pub async fn find(&self, filter: Value, options: DocumentOptions) -> Result<Vec<T>> {
         self.select("doc", "find", &[filter, options.0.into()]).await
+    }
+
+    /// Returns the first match.
+    pub async fn find_one(&self, filter: Value, options: DocumentOptions) -> Result<Option<T>> {
+        Ok(self.find(filter, options.limit(1)).await?.pop())
     }
 
     /// Changes all that match. Returns how many matched or were inserted.
@@ -130,6 +180,11 @@ impl<T: Serialize + DeserializeOwned> Collection<'_, T> {
     /// Deletes all that match. Returns how many.
     pub async fn delete(&self, filter: Value) -> Result<u64> {
         self.count_rows("delete", &[filter]).await
+    }
+
+    /// Deletes the first match, and returns it.
+    pub async fn delete_one(&self, filter: Value, options: DocumentOptions) -> Result<Option<T>> {
+        Ok(self.select("doc", "delete", &[filter, options.give_before().limit(1).0.into()]).await?.pop())
     }
 
     /// How many documents match.
@@ -155,13 +210,13 @@ impl<T: Serialize + DeserializeOwned> Collection<'_, T> {
 
     async fn select<V: DeserializeOwned>(&self, column: &str, function: &str, arguments: &[Value]) -> Result<Vec<V>> {
         let places: Vec<_> = (1..=arguments.len()).map(|number| format!("${number}")).collect();
-        let name = self.name.replace('\'', "''");
-        let query = format!("select {column} from phantom.{function}('{name}', {})", places.join(", "));
+        let name = ddl::literal(&self.name);
+        let query = format!("select {column} from phantom.{function}({name}, {})", places.join(", "));
         let pooled;
         let client: &ClientWrapper = match &self.source {
             Source::Transaction(client) => client,
-            Source::Pool(pool) => {
-                pooled = pool.get().await?;
+            Source::Database(database) => {
+                pooled = database.pool().get().await?;
                 &pooled
             }
         };

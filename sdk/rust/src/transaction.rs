@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use deadpool_postgres::{ClientWrapper, Object};
 use tokio::time::{sleep, timeout};
-use tokio_postgres::SimpleQueryMessage;
-use tokio_postgres::types::Type;
+use tokio_postgres::types::{ToSql, Type};
+use tokio_postgres::{Row, SimpleQueryMessage};
 
 use crate::run::{COMMIT, LAST_QUESTION, Phase, ROLLBACK, Run, SAVEPOINT, error_at_end};
 use crate::{Database, Error, Outcome, Result};
@@ -98,6 +98,17 @@ impl Database {
             }
         }
         Err(Error::DeadlineExceeded(last_failure))
+    }
+
+    /// Runs one statement in a transaction of its own, with the retries and errors of [`Database::transact`].
+    /// Returns the number of rows that it changed or selected.
+    pub async fn execute(&self, sql: &str, parameters: &[&(dyn ToSql + Sync)]) -> Result<u64> {
+        self.transact(|tx| async move { Ok(tx.execute(sql, parameters).await?) }).await
+    }
+
+    /// Runs one statement as [`Database::execute`] does, and returns its rows.
+    pub async fn query(&self, sql: &str, parameters: &[&(dyn ToSql + Sync)]) -> Result<Vec<Row>> {
+        self.transact(|tx| async move { Ok(tx.query(sql, parameters).await?) }).await
     }
 
     /// What became of the transaction that an [`Error::OutcomeUnknown`] names.

@@ -49,7 +49,8 @@ bool is_plain_collection_call(ast item, ast call, collection_function const& fun
 document_request request_for_collection(name_space const& names, std::string const& written) {
     std::string const example =
         "CREATE TABLE " + written +
-        " (_id text PRIMARY KEY DEFAULT uuidv7()::text, doc jsonb NOT NULL) makes a collection.";
+        " (_id text PRIMARY KEY DEFAULT uuidv7()::text, doc jsonb NOT NULL) makes a collection. In an SDK, call the "
+        "collection's create method.";
     auto const parts = schema::split_name(written);
     if (parts.size() > 2) throw error(errc::invalid_name, "invalid name syntax");
     auto const relation = names.find(parts.size() > 1 ? parts[0] : "", parts.back());

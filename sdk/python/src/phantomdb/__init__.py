@@ -3,8 +3,10 @@
 Queries, rows and the server's errors are psycopg's own. Start with `connect` and `Database.transact`.
 """
 
-from ._collection import AsyncCollection, Collection, Document, collection
+from ._collection import AsyncCollection, Collection, collection
 from ._database import AsyncDatabase, Database, Health, Node, connect, connect_async
+from ._document_calls import Document
+from ._document_cursors import AsyncDocumentCursor, DocumentCursor, DocumentList
 from ._errors import DeadlineExceeded, Error, OutcomeUnknown, TransactionEnded, kind
 from ._retry import Isolation, Outcome
 from ._rules import Kind
@@ -13,12 +15,15 @@ from ._watch import AsyncWatch, Change, Watch, watch, watch_async
 __all__ = [
     "AsyncCollection",
     "AsyncDatabase",
+    "AsyncDocumentCursor",
     "AsyncWatch",
     "Change",
     "Collection",
     "Database",
     "DeadlineExceeded",
     "Document",
+    "DocumentCursor",
+    "DocumentList",
     "Error",
     "Health",
     "Isolation",
