@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import unittest
 
-from programs import ShellTest
+from programs import ImportTest
 
 PLAIN = "id,name,sum\n1,Zoë,1234.5\n2,Bo,-2\n"
 RUSSIAN = "id,text\n1,Это простой пример того что мы хотели получить на русском языке\n2,и он не должен стать набором знаков при открытии\n"
@@ -83,15 +83,7 @@ REFUSED: list[tuple[str | bytes, str]] = [
 ]
 
 
-class Imports(ShellTest):
-    def load_each(self, files: list[tuple[str | bytes, str]], select: str) -> list[tuple[str, str]]:
-        """What is printed and what is told for each file."""
-        script = "set timezone = 'UTC';\n"
-        for n, (content, options) in enumerate(files):
-            script += f"\\import {self.write(f'{n}.csv', content)} t{n} {options}\n{select} from t{n};\n\\echo @@\n\\warn @@\n"
-        done = self.shell(self.write("first.csv", PLAIN), "-q", "--csv", given=script, status=None)
-        return list(zip(done.stdout.split("@@\n"), done.stderr.split("@@\n"), strict=True))[:-1]
-
+class Imports(ImportTest):
     def test_layouts(self) -> None:
         cases = [(*case, PLAIN) for case in SAME] + OTHER
         for (content, options, note, table), (rows, told) in zip(cases, self.load_each([c[:2] for c in cases], "select *"), strict=True):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import csv
+import io
 import os
 import pathlib
 import pty
@@ -11,6 +13,7 @@ import sys
 import tempfile
 import termios
 import unittest
+from collections.abc import Sequence
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
@@ -61,6 +64,20 @@ class TerminalTest(ShellTest):
         self.addCleanup(os.close, self.terminal)
         self.addCleanup(os.waitpid, pid, 0)
         self.addCleanup(os.kill, pid, signal.SIGKILL)
+
+
+class ImportTest(ShellTest):
+    def load_each(self, files: Sequence[tuple[str | bytes, str]], select: str, rest: str = "") -> list[tuple[str, str]]:
+        """Imports each content with its options, and runs `select FROM table rest`. Returns the CSV and the messages of each."""
+        script = "set timezone = 'UTC';\n"
+        for n, (content, options) in enumerate(files):
+            script += f"\\import {self.write(f'{n}.csv', content)} t{n} {options}\n{select} from t{n}{rest};\n\\echo @@\n\\warn @@\n"
+        done = self.shell(self.write("first.csv", "a,b\n1,2\n"), "-q", "--csv", given=script, status=None)
+        return list(zip(done.stdout.split("@@\n"), done.stderr.split("@@\n"), strict=True))[:-1]
+
+    @staticmethod
+    def fields(rows: str) -> list[list[str]]:
+        return list(csv.reader(io.StringIO(rows)))
 
 
 def url_of(server: servers.Phantomd) -> str:

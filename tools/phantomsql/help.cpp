@@ -17,8 +17,13 @@ What no option says is detected:
   skip=N                 lines above the table
   footer=N               rows below the table
   text=COLUMN,...        keep these as text; * for all
+  numbers=COLUMN,...     read "12", 2- and 912 345 678 as numbers in these
+  century=YEAR           the first year that two digits can mean, such as 1900
+  row_names=yes|no       rows begin with a name that has no heading, as in R
+  formulas=keep          do not read ="007" as 007
   pad=yes                fill short rows with NULL
-  rows=KEY               the array in a JSON object that holds the rows
+  rows=KEY.KEY|*         the part of a JSON object that holds the rows
+  flatten=yes|KEY,...    make columns of the keys of nested JSON objects
 )";
 
 constexpr char const* export_help = R"(QUERY \g FILE                  one result

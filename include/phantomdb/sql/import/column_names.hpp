@@ -21,7 +21,7 @@ void join_columns(std::vector<import_column>& columns, std::vector<import_column
 /// Applies one name of `import_options::text`. Returns whether the file has such a column.
 bool keep_as_text(std::vector<import_column>& columns, std::string const& name);
 
-/// Adds a note if the name of a new column needs quotes, or has lost symbols of its heading.
+/// Adds a note if the name of a new column needs quotes, or has lost symbols, words or their boundaries.
 void explain_name(import_column const& column, note_list& notes);
 
 /// Throws `undefined_column` for a column that the table lacks, and adds a note for each that the file lacks.

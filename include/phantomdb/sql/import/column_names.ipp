@@ -72,8 +72,19 @@ bool keep_as_text(std::vector<import_column>& columns, std::string const& name) 
 void explain_name(import_column const& column, note_list& notes) {
     if (import_name_needs_quotes(column.name))
         notes.push_back("column " + cited(column.name) + " needs its double quotes in SQL");
-    if (column.heading.find_first_of("%#$&+<=>") != std::string::npos)
-        notes.push_back("the heading " + cited(column.heading) + " becomes the column " + cited(column.name));
+    std::string const& heading = column.heading;
+    std::string const change = "the heading " + cited(heading) + " becomes the column " + cited(column.name);
+    std::string const rule = "names are in lower case, so ";
+    auto const begins_word = [](char before, char c) { return before >= 'a' && before <= 'z' && c >= 'A' && c <= 'Z'; };
+    auto const has_sign = [&](char const* sign) { return heading.find(sign) != std::string::npos; };
+    bool const is_cut = heading.size() > column.name.size() && plain_name(heading + " x") == plain_name(heading);
+    if (heading.find_first_of("%#$&+<=>@") != std::string::npos || has_sign("€") || has_sign("£") || is_cut ||
+        (!heading.empty() && plain_name(heading).empty())) {
+        notes.push_back(change);
+    } else if (std::ranges::adjacent_find(heading, begins_word) != heading.end() &&
+               std::ranges::none_of(notes, [&](std::string const& note) { return note.starts_with(rule); })) {
+        notes.push_back(rule + change);  // One example stands for all, because JSON often has only such keys.
+    }
 }
 
 void compare_with_table(import_layout& layout, std::vector<import_column> const& existing) {

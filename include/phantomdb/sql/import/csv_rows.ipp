@@ -3,80 +3,21 @@
 // 1. The separator is the one that gives most of the first rows the same number of fields.
 // 2. Rows at the top that are much emptier than the table are titles, if a row of names follows them.
 // 3. The first row is the header unless it looks like the rows below it. A row of units may follow.
-// 4. All rows are read: each must have the table's width. A last row that says "Total" and adds up is left out.
+// 4. The first pass reads all rows: each must have the table's width. A last row that says "Total" and adds up is left out.
 #pragma once
 
-#include <phantomdb/base/error.hpp>
 #include <phantomdb/base/float_from_chars.hpp>
-#include <phantomdb/sql/import/csv_reader.hpp>
+#include <phantomdb/sql/import/csv_sample.hpp>
 #include <phantomdb/sql/import/value_forms.hpp>
 
 #include <algorithm>
 #include <charconv>
 #include <cmath>
-#include <map>
+#include <memory>
 #include <set>
-#include <span>
 
 namespace phantomdb::sql::importing {
 namespace {
-
-enum class field_look { missing, text, number, moment, truth };
-
-field_look look_of(file_field const& field) {
-    std::string_view const text = without_blanks(field.text);
-    if (text.empty() || marks_missing(text)) return field_look::missing;
-    if (std::all_of(text.begin(), text.end(), is_ascii_digit) || read_number(text, '.') || read_number(text, ','))
-        return field_look::number;
-    if (read_moment(text, import_date_order::day_first) || read_moment(text, import_date_order::month_first))
-        return field_look::moment;
-    return text.size() > 3 && read_truth(text) ? field_look::truth : field_look::text;  // "No" is a heading, too
-}
-
-struct sample_row : file_row {
-    bool follows_gap = false;
-};
-using row_sample = std::span<sample_row const>;
-
-/// Ends before a row with wrong quotes: under another separator they may be right, and else the reading of all rows tells.
-std::vector<sample_row> first_rows_of(csv_reader reader) {
-    std::vector<sample_row> rows;
-    try {
-        for (sample_row row; rows.size() < 200 && reader.next(row); reader.empty_rows = 0) {
-            row.follows_gap = reader.empty_rows > 0;
-            rows.push_back(row);
-        }
-    } catch (error const&) {
-        return rows;
-    }
-    return rows;
-}
-
-/// The commonest number of fields above one, and how many rows have it.
-std::pair<std::size_t, std::size_t> usual_width(row_sample rows) {
-    std::map<std::size_t, std::size_t> counts;
-    for (auto const& row : rows) ++counts[row.fields.size()];
-    std::pair<std::size_t, std::size_t> best{1, 0};
-    for (auto const& entry : counts) {
-        if (entry.first > 1 && entry.second >= best.second) best = entry;
-    }
-    return best;
-}
-
-char detect_separator(csv_reader reader) {
-    char best = '\0';
-    std::size_t best_count = 0;
-    // The comma is last, and so loses a tie: values hold commas more often than the others.
-    for (char const candidate : {'\t', ';', '|', '\x1f', ','}) {
-        reader.separator = candidate;
-        auto const rows = first_rows_of(reader);
-        std::size_t const count = usual_width(rows).second;
-        if (count <= best_count || (rows[0].fields.size() == 1 && count * 10 < rows.size())) continue;
-        best = candidate;
-        best_count = count;
-    }
-    return best;
-}
 
 std::string separator_words(char separator) {
     switch (separator) {
@@ -84,102 +25,17 @@ std::string separator_words(char separator) {
         case ',': return "separated by commas";
         case ';': return "separated by semicolons";
         case '\t': return "separated by tabs";
+        case ' ': return "separated by spaces";
         default: return "separated by " + cited({&separator, 1});
     }
-}
-
-std::size_t filled_fields(file_row const& row) {
-    return static_cast<std::size_t>(std::count_if(row.fields.begin(), row.fields.end(),
-                                                  [](file_field const& field) { return !field.text.empty(); }));
-}
-
-/// Up to the last field that holds anything.
-std::size_t used_width(file_row const& row) {
-    std::size_t width = row.fields.size();
-    while (width > 0 && row.fields[width - 1].text.empty()) --width;
-    return width;
 }
 
 std::string cited_row(file_row const& row) {
     std::string text;
     for (auto const& field : row.fields) {
-        if (!field.text.empty()) text += (text.empty() ? "" : " | ") + field.text;
+        if (!field.text.empty()) text.append(text.empty() ? "" : " | ").append(field.text);
     }
     return cited(text);
-}
-
-field_look usual_look(row_sample rows, std::size_t column) {
-    std::size_t counts[5] = {};
-    for (auto const& row : rows.first(std::min<std::size_t>(rows.size(), 30))) {
-        if (column < row.fields.size()) ++counts[static_cast<int>(look_of(row.fields[column]))];
-    }
-    counts[static_cast<int>(field_look::missing)] = 0;
-    return static_cast<field_look>(std::max_element(std::begin(counts), std::end(counts)) - counts);
-}
-
-enum class header_odds { none, possible, certain };
-
-/// Whether the first of the rows names the columns of the others.
-header_odds odds_of_header(row_sample rows) {
-    std::size_t unlike = 0, alike = 0, years = 0;
-    std::string_view last_year = "1800";
-    for (std::size_t c = 0; c < rows[0].fields.size(); ++c) {
-        std::string const& text = rows[0].fields[c].text;
-        field_look const top = look_of(rows[0].fields[c]), below = usual_look(rows.subspan(1), c);
-        if (top == field_look::missing) continue;
-        if (below > field_look::text && top != below) ++unlike;
-        else if (top > field_look::text) ++alike;
-        bool const has_year_below = rows.size() > 1 && c < rows[1].fields.size() &&
-                                    rows[1].fields[c].text.size() == 4 && rows[1].fields[c].text > "1800" &&
-                                    rows[1].fields[c].text < "2200";
-        if (top == field_look::number && text.size() == 4 && text > last_year && text < "2200" && !has_year_below) {
-            last_year = text;
-            ++years;
-        }
-    }
-    if (alike == 0) return unlike > 0 ? header_odds::certain : header_odds::possible;
-    return unlike >= alike || (years >= 2 && years == alike) ? header_odds::possible : header_odds::none;
-}
-
-std::size_t count_titles(row_sample rows) {
-    std::size_t const width = usual_width(rows).first;
-    std::size_t fullest = 0, count = 0;
-    for (auto const& row : rows) {
-        if (row.fields.size() == width) fullest = std::max(fullest, filled_fields(row));
-    }
-    auto const is_comment = [&](file_row const& row) {
-        return row.fields[0].text.starts_with('#') && row.fields.size() != width;
-    };
-    for (; count + 1 < rows.size(); ++count) {
-        std::size_t const filled = filled_fields(rows[count]);
-        bool const stands_apart = rows[count].fields.size() < width || rows[count].fields[0].text.ends_with(':') ||
-                                  rows[count + 1].follows_gap;
-        if (!is_comment(rows[count]) && filled * 2 > fullest && !(filled < fullest && stands_apart)) break;
-    }
-    if (count == 0 || std::all_of(rows.begin(), rows.begin() + static_cast<std::ptrdiff_t>(count), is_comment))
-        return count;
-    header_odds const odds = odds_of_header(rows.subspan(count));
-    return odds == header_odds::certain || (odds == header_odds::possible && rows[count].follows_gap) ? count : 0;
-}
-
-/// Whether the first of the rows holds only units over columns of numbers, or is the rule below a header.
-bool begins_with_units(row_sample rows) {
-    if (rows.size() < 2) return false;
-    auto const& fields = rows[0].fields;
-    if (std::all_of(fields.begin(), fields.end(), [](file_field const& field) {
-            return field.text.empty() ||
-                   (field.text.size() > 1 && field.text.find_first_not_of("-=:+") == std::string::npos);
-        }))
-        return true;
-    bool has_unit = false;
-    for (std::size_t c = 0; c < fields.size(); ++c) {
-        field_look const top = look_of(fields[c]);
-        if (top == field_look::missing) continue;
-        if (top != field_look::text || fields[c].text.size() > 12 || usual_look(rows.subspan(1), c) <= field_look::text)
-            return false;
-        has_unit = true;
-    }
-    return has_unit && fields.size() > 1;
 }
 
 bool is_labelled_total(file_row const& row) {
@@ -190,7 +46,7 @@ bool is_labelled_total(file_row const& row) {
 }
 
 /// Whether a number in `total` is the sum of its column.
-bool adds_up(row_reader rows, file_row const& total, char decimal) {
+bool adds_up(row_reader rows, file_row const& total, char decimal, text_progress progress) {
     auto const number_in = [&](file_field const& field) {
         double value = 0;
         if (auto const number = read_number(without_blanks(field.text), decimal))
@@ -199,6 +55,7 @@ bool adds_up(row_reader rows, file_row const& total, char decimal) {
     };
     std::vector<double> sums(total.fields.size());
     for (file_row row; rows(row) && row.line < total.line;) {
+        progress.reach(row.offset);
         for (std::size_t c = 0; c < std::min(sums.size(), row.fields.size()); ++c) sums[c] += number_in(row.fields[c]);
     }
     for (std::size_t c = 0; c < sums.size(); ++c) {
@@ -209,25 +66,32 @@ bool adds_up(row_reader rows, file_row const& total, char decimal) {
 
 /// Files that were appended to each other repeat their header, with its byte order mark.
 bool repeats_header(file_row const& row, file_row const& header) {
+    if (row.fields.size() != header.fields.size()) return false;
+    // This quick test rules out nearly all rows.
+    std::string_view const first = row.fields[0].text, first_name = header.fields[0].text;
+    if (!first.empty() && first[0] != '\xef' && !first_name.starts_with(first[0])) return false;
     return std::equal(row.fields.begin(), row.fields.end(), header.fields.begin(), header.fields.end(),
                       [](file_field const& field, file_field const& name) {
                           std::string_view text = field.text;
-                          if (take_prefix(text, "\xef\xbb\xbf") && text == '"' + name.text + '"') return true;
+                          if (take_prefix(text, "\xef\xbb\xbf") && text == '"' + std::string(name.text) + '"')
+                              return true;
                           return text == name.text;
                       });
 }
 
 /// Many programs write tabs without quoting anything. Two stray quotes then make one value of the rows between them.
 bool may_hold_rows(file_field const& field) {
-    return field.text.find('\t') != std::string::npos && count_line_ends(field.text) > 0;
+    return !field.is_plain && field.text.find('\t') != std::string::npos && count_line_ends(field.text) > 0;
 }
 
+/// It lives until the first pass has ended, and refers to its arguments.
 class table_finder {
 public:
-    table_finder(std::string_view text, import_options const& options, note_list& notes)
-        : options_(options), notes_(notes), reader_(text, options) {}
+    table_finder(std::string_view text, import_options const& options, note_list& notes, text_progress& progress)
+        : options_(options), notes_(notes), progress_(progress), reader_(text, options) {}
 
-    row_source find() && {
+    /// Reads the first rows. The result has no reader yet.
+    row_source find_layout() {
         find_separator();
         auto const sample = first_rows_of(reader_);
         row_sample rows = sample;
@@ -235,11 +99,51 @@ public:
             take_row(rows);  // throws if quotes are the reason
             refuse_file("the file has no rows", options_.skip ? "Check skip=N." : "");
         }
-        if (!options_.skip && options_.header.value_or(1) == 1) skip_titles(rows);
-        read_header(rows);
-        check_rows(rows);
-        source_.from_start = body();
-        return std::move(source_);
+        if (!options_.skip && options_.header.value_or(1) == 1 && options_.row_names != true) skip_titles(rows);
+        if (options_.row_names ? *options_.row_names : options_.header.value_or(1) == 1 && has_row_names(rows, reader_))
+            read_header_of_named_rows(rows);
+        else read_header(rows);
+        // A separator at the end of all rows is a habit. At the end of one row it shows that the values have moved.
+        auto const [usual, count] = usual_width(rows);
+        if (count == rows.size() && usual >= used_width(first_)) habitual_width_ = usual;
+        lacks_one_heading_ = count == rows.size() && usual == first_.fields.size() + 1;
+        return source_;
+    }
+
+    /// Checks each row and passes it on. The last is held back until it is known not to be a total.
+    row_reader read_all(row_visitor visit) {
+        if (options_.footer) leave_out_footer();
+        csv_reader reader = reader_;
+        reader.empty_rows = 0;
+        file_row rows[2];
+        file_row* last = nullptr;
+        std::size_t count = 0, empty_rows = 0, repetitions = 0, joined_line = 0;
+        for (; count < row_count_ && reader.next(rows[count % 2]); ++count) {
+            file_row& row = rows[count % 2];
+            if (row.fields.size() != first_.fields.size()) check_width(row);
+            if (source_.separator == '\t' && joined_line == 0 && std::ranges::any_of(row.fields, may_hold_rows))
+                joined_line = row.line;
+            empty_rows = reader.empty_rows;
+            if (last != nullptr) visit(*last);
+            last = repeats_header(row, repeated_) ? nullptr : &row;
+            if (last == nullptr) ++repetitions;
+            row.fields.resize(source_.headings.size());
+        }
+        row_count_ = count;
+        if (empty_rows > 0) notes_.push_back("empty rows within the table are skipped: " + std::to_string(empty_rows));
+        if (repetitions > 0)
+            notes_.push_back("rows that repeat the header are skipped: " + std::to_string(repetitions));
+        if (joined_line != 0)
+            notes_.push_back("a quoted value in " + line_name(joined_line) +
+                             " holds line ends and tabs; if these are rows, add quote=none");
+        if (reader.trimmed_line != 0)
+            notes_.push_back("blanks around unquoted values are dropped, first in " + line_name(reader.trimmed_line));
+        if (reader.formula_line != 0)
+            notes_.push_back("values of the form =\"007\" are read as the text in the quotes, first in " +
+                             line_name(reader.formula_line) + "; formulas=keep leaves them as they are");
+        if (last != nullptr && !options_.footer && is_labelled_total(*last)) judge_total(*last);
+        if (last != nullptr && row_count_ == count) visit(*last);
+        return body();
     }
 
 private:
@@ -294,6 +198,17 @@ private:
                          "; header=yes keeps it");
     }
 
+    void read_header_of_named_rows(row_sample& rows) {
+        first_ = take_row(rows);
+        source_.details += ", header in " + line_name(first_.line);
+        first_.fields.insert(first_.fields.begin(), file_field{"row_name", false});
+        add_headings(first_, false);
+        if (!options_.row_names)
+            notes_.push_back(
+                "the header has one name less than the rows have fields, so the first field is loaded as "
+                "\"row_name\"; row_names=no prevents that");
+    }
+
     /// The name of a group stands over its first column alone, as a spreadsheet saves merged cells.
     void add_headings(file_row const& row, bool are_groups) {
         source_.headings.resize(std::max(source_.headings.size(), row.fields.size()));
@@ -304,57 +219,33 @@ private:
         }
     }
 
-    [[noreturn]] void refuse_width(file_row const& row) const {
-        refuse_file(line_name(row.line) + " has " + std::to_string(row.fields.size()) +
-                        (row.fields.size() == 1 ? " field" : " fields") + ", but " + line_name(first_.line) + " has " +
-                        std::to_string(first_.fields.size()) + ": " + cited_row(row),
-                    row.fields.size() < first_.fields.size()
-                        ? "The file may be truncated. Add pad=yes to fill short rows with NULL, or footer=N to leave "
-                          "out the last N rows."
-                        : "The file is read as " + separator_words(source_.separator) +
-                              ", and a value that holds one needs quotes. Add skip=N for lines above the table, or "
-                              "separator=CHARACTER or separator=none.");
+    void check_width(file_row const& row) const {
+        std::size_t const size = row.fields.size(), width = first_.fields.size();
+        if ((options_.pad && size < width) || (size == habitual_width_ && used_width(row) <= width)) return;
+        std::string hint =
+            "The file may be truncated. Add pad=yes to fill short rows with NULL, or footer=N to leave "
+            "out the last N rows.";
+        if (size > width) {
+            hint = "The file is read as " + separator_words(source_.separator) +
+                   ", and a value that holds one needs quotes. Add skip=N for lines above the table, or "
+                   "separator=CHARACTER or separator=none.";
+            if (lacks_one_heading_) hint = "If each row begins with its name, as R writes, add row_names=yes. " + hint;
+        }
+        refuse_file(line_name(row.line) + " has " + std::to_string(size) + (size == 1 ? " field" : " fields") +
+                        ", but " + line_name(first_.line) + " has " + std::to_string(width) + ": " + cited_row(row),
+                    hint);
     }
 
-    void check_rows(row_sample sample) {
-        // A separator at the end of all rows is a habit. At the end of one row it shows that the values have moved.
-        std::size_t const width = first_.fields.size();
-        auto const [habit, habit_count] = usual_width(sample);
-        bool const has_habit = habit_count == sample.size() && habit >= used_width(first_);
-        file_row row, last;
-        if (options_.footer) {
-            std::size_t count = 0;
-            for (csv_reader counter = reader_; counter.next(row);) ++count;
-            row_count_ = count - std::min(count, *options_.footer);
-        }
-        csv_reader reader = reader_;
-        reader.empty_rows = 0;
-        std::size_t count = 0, empty_rows = 0, repetitions = 0, joined_line = 0;
-        for (; count < row_count_ && reader.next(row); ++count) {
-            std::size_t const size = row.fields.size();
-            if (size != width && !(options_.pad && size < width) &&
-                !(has_habit && size == habit && used_width(row) <= width))
-                refuse_width(row);
-            if (joined_line == 0 && source_.separator == '\t' && std::ranges::any_of(row.fields, may_hold_rows))
-                joined_line = row.line;
-            repetitions += repeats_header(row, repeated_);
-            empty_rows = reader.empty_rows;
-            std::swap(row, last);
-        }
-        row_count_ = count;
-        if (empty_rows > 0) notes_.push_back("empty rows within the table are skipped: " + std::to_string(empty_rows));
-        if (repetitions > 0)
-            notes_.push_back("rows that repeat the header are skipped: " + std::to_string(repetitions));
-        if (joined_line != 0)
-            notes_.push_back("a quoted value in " + line_name(joined_line) +
-                             " holds line ends and tabs; if these are rows, add quote=none");
-        if (reader.trimmed_line != 0)
-            notes_.push_back("blanks around unquoted values are dropped, first in " + line_name(reader.trimmed_line));
-        if (!options_.footer && is_labelled_total(last)) judge_total(last);
+    void leave_out_footer() {
+        text_progress side_pass = progress_.side_pass();
+        std::size_t count = 0;
+        file_row row;
+        for (csv_reader counter = reader_; counter.next(row); ++count) side_pass.reach(row.offset);
+        row_count_ = count - std::min(count, *options_.footer);
     }
 
     void judge_total(file_row const& last) {
-        if (adds_up(body(), last, '.') || adds_up(body(), last, ',')) {
+        if (adds_up(body(), last, '.', progress_.side_pass()) || adds_up(body(), last, ',', progress_.side_pass())) {
             --row_count_;
             notes_.push_back(line_name(last.line) + " is skipped as the total of the others: " + cited_row(last) +
                              "; footer=0 keeps it");
@@ -379,17 +270,23 @@ private:
 
     import_options const& options_;
     note_list& notes_;
+    text_progress& progress_;
     csv_reader reader_;
     row_source source_;
     file_row first_;     ///< the row that gives the table its width
     file_row repeated_;  ///< the header, where no row of data can equal it
     std::size_t row_count_ = std::string::npos;
+    std::size_t habitual_width_ = 0;  ///< Rows may also have this many fields, if the additional ones are empty.
+    bool lacks_one_heading_ = false;
 };
 
 }  // namespace
 
-row_source csv_rows(std::string_view text, import_options const& options, note_list& notes) {
-    return table_finder(text, options, notes).find();
+row_source csv_rows(std::string_view text, import_options const& options, note_list& notes, text_progress& progress) {
+    auto const finder = std::make_shared<table_finder>(text, options, notes, progress);
+    row_source source = finder->find_layout();
+    source.first_pass = [finder](row_visitor visit) { return finder->read_all(visit); };
+    return source;
 }
 
 }  // namespace phantomdb::sql::importing

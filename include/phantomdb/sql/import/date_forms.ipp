@@ -17,7 +17,7 @@ namespace {
 /// Long and short names, folded and without a point. Where languages disagree the first wins.
 std::map<std::string, unsigned> load_month_names() {
     std::map<std::string, unsigned> months{{"mrz", 3}};  // Excel's German
-    for (char const* language : {"en", "de", "fr", "es", "it", "pt", "nl", "sv", "pl", "ru"}) {
+    for (char const* language : {"en", "de", "fr", "es", "it", "pt", "nl", "sv", "pl", "ru", "hu"}) {
         UErrorCode status = U_ZERO_ERROR;
         icu::LocalUDateFormatPointer const format(
             udat_open(UDAT_NONE, UDAT_LONG, language, u"UTC", -1, nullptr, 0, &status));
@@ -57,10 +57,17 @@ std::string_view take_until(std::string_view& text, std::size_t end) {
     return head;
 }
 
+bool is_date_mark(char c) { return c == ' ' || (c >= ',' && c <= '/'); }
+
+std::string_view take_date_marks(std::string_view& text) {
+    return take_until(text, static_cast<std::size_t>(std::ranges::find_if_not(text, is_date_mark) - text.begin()));
+}
+
 /// A number, with the ending of `3rd` or `2024年` dropped, or a word.
 std::string_view take_date_part(std::string_view& text) {
     std::string_view const digits = take_digits(text);
     if (digits.empty()) return take_until(text, text.find_first_of(" ,./-0123456789"));
+    if (text.empty() || is_date_mark(text[0])) return digits;
     for (std::string_view const ending : {"st", "nd", "rd", "th", "年", "月", "日"}) {
         if (take_prefix(text, ending)) break;
     }
@@ -75,13 +82,13 @@ void skip_weekday(std::string_view& text) {
     }
 }
 
-bool take_date(std::string_view& text, import_date_order order, plain_value& moment) {
+bool take_date(std::string_view& text, import_date_order order, unsigned first_year, plain_value& moment) {
     if (!is_ascii_digit(text[0])) skip_weekday(text);
     std::string_view parts[3], marks[2];
     for (std::size_t p = 0; p < 3; ++p) {
         parts[p] = take_date_part(text);
         if (parts[p].empty()) return false;
-        if (p < 2) marks[p] = take_until(text, text.find_first_not_of(" ,./-"));
+        if (p < 2) marks[p] = take_date_marks(text);
     }
     bool const has_name = !is_ascii_digit(parts[0][0]) || !is_ascii_digit(parts[1][0]);
     if (!has_name && (marks[0] != marks[1] || marks[0].starts_with(' ') || marks[0].starts_with(','))) return false;
@@ -101,14 +108,18 @@ bool take_date(std::string_view& text, import_date_order order, plain_value& mom
     // 1.2.10 is a version.
     if (moment.has_short_year && !has_name && marks[0] != "/" && day_text.size() + month_text.size() < 4) return false;
     unsigned year = value_of_digits(year_text);
-    if (moment.has_short_year) year += year < 70 ? 2000 : 1900;
+    if (moment.has_short_year) year = first_year + (year + 100 - first_year % 100) % 100;
+    // Hungarian, Serbian and Korean dates end with a point: 2019. 04. 19.
+    else if (marks[0].starts_with('.')) take_prefix(text, ".");
     unsigned const month = has_name ? month_called(month_text) : value_of_digits(month_text),
                    day = value_of_digits(day_text);
     if (year == 0 ||
         !(std::chrono::year(static_cast<int>(year)) / std::chrono::month(month) / std::chrono::day(day)).ok())
         return false;
-    moment.text = with_two_digits(year / 100) + with_two_digits(year % 100) + "-" + with_two_digits(month) + "-" +
-                  with_two_digits(day);
+    auto const digit = [](unsigned value) { return static_cast<char>('0' + value % 10); };
+    moment.text = {
+        digit(year / 1000), digit(year / 100), digit(year / 10), digit(year), '-', digit(month / 10), digit(month), '-',
+        digit(day / 10),    digit(day)};
     return true;
 }
 
@@ -148,7 +159,7 @@ bool read_zone(std::string_view text, plain_value& moment) {
 
 }  // namespace
 
-std::optional<plain_value> read_moment(std::string_view text, import_date_order order) {
+std::optional<plain_value> read_moment(std::string_view text, import_date_order order, unsigned first_year) {
     if (text.size() > 64) return {};
     std::string room;
     text = without_typography(text, room);
@@ -157,7 +168,7 @@ std::optional<plain_value> read_moment(std::string_view text, import_date_order 
     if (text[1] == ':' || text[2] == ':')
         return take_time(text, moment) && text.empty() ? std::optional(moment) : std::nullopt;
     moment.type = form_type::date;
-    if (!take_date(text, order, moment)) return {};
+    if (!take_date(text, order, first_year, moment)) return {};
     if (text.empty()) return moment;
     moment.type = form_type::timestamp;
     moment.text += ' ';

@@ -1,13 +1,14 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/sql/import/byte_scan.hpp>
+#include <phantomdb/sql/import/encodings.hpp>
 #include <phantomdb/sql/import/file_text.hpp>
 #include <phantomdb/value/utf8.hpp>
 
 #include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
 #include <unicode/ucnv.h>
-#include <unicode/ucsdet.h>
 #include <unicode/unistr.h>
 
 #include <algorithm>
@@ -17,15 +18,8 @@
 namespace phantomdb::sql::importing {
 namespace {
 
-bool is_high_byte(char c) { return (c & 0x80) != 0; }
-
 icu::UnicodeString as_unicode(std::string_view text) {
     return icu::UnicodeString::fromUTF8({text.data(), static_cast<std::int32_t>(text.size())});
-}
-
-[[noreturn]] void refuse_bytes(std::string_view before, std::string const& what, std::string hint) {
-    throw error(errc::character_not_in_repertoire, line_name(count_line_ends(before) + 1) + " " + what)
-        .with_hint(std::move(hint));
 }
 
 void refuse_other_formats(std::string_view bytes) {
@@ -49,153 +43,81 @@ void refuse_other_formats(std::string_view bytes) {
     }
 }
 
-/// False at a byte that is no character; `text` then holds what stood before it.
-bool convert_to_utf8(std::string_view bytes, std::string const& encoding, std::string& text) {
-    UErrorCode status = U_ZERO_ERROR;
-    if (encoding.find('/') != encoding.npos) status = U_ILLEGAL_ARGUMENT_ERROR;  // ICU would look for a file
-    // PostgreSQL calls the code pages WIN1252 and so on.
-    bool const is_short = encoding.size() <= 7 && folded(encoding).starts_with("win");
-    icu::LocalUConverterPointer const from(
-        ucnv_open((is_short ? "windows-" + encoding.substr(3) : encoding).c_str(), &status));
-    icu::LocalUConverterPointer const to(ucnv_open("UTF-8", &status));
-    if (U_FAILURE(status)) {
-        throw error(errc::invalid_parameter_value, "there is no encoding " + cited(encoding))
-            .with_hint("Names are like utf-16le, windows-1252, latin2, macintosh, shift_jis.");
+/// Returns the offset of the first byte that is zero or not valid UTF-8, or `npos`.
+std::size_t find_invalid_text(std::string_view text, text_progress& progress) {
+    constexpr std::size_t piece_bytes = 65536;
+    progress.begin_pass(text.size(), 0.05);
+    for (std::size_t at = 0; at < text.size();) {
+        progress.reach(at);
+        std::string_view const head = text.substr(0, at + piece_bytes);
+        while (at < head.size()) {
+            if (static_cast<signed char>(text[at]) > 0) {
+                at = find_byte(head, at, [](byte_block bytes) { return bytes < 1; });
+            } else if (std::size_t const size = valid_character_size(text.substr(at))) {
+                at += size;
+            } else {
+                return at;
+            }
+        }
     }
-    ucnv_setToUCallBack(from.getAlias(), UCNV_TO_U_CALLBACK_STOP, nullptr, nullptr, nullptr, &status);
-    text.clear();
-    UChar pivot[512], *pivot_read = pivot, *pivot_written = pivot;
-    char const *source = bytes.data(), *const end = source + bytes.size();
-    do {
-        char piece[4096], *written = piece;
-        char const* const limit = source + std::min<std::ptrdiff_t>(end - source, 1 << 20);
-        status = U_ZERO_ERROR;
-        ucnv_convertEx(to.getAlias(), from.getAlias(), &written, std::end(piece), &source, limit, pivot, &pivot_read,
-                       &pivot_written, std::end(pivot), false, limit == end, &status);
-        text.append(piece, written);
-    } while (status == U_BUFFER_OVERFLOW_ERROR || (U_SUCCESS(status) && source != end));
-    // What was read before a wrong byte still waits in the pivot.
-    icu::UnicodeString(pivot_read, static_cast<std::int32_t>(pivot_written - pivot_read)).toUTF8String(text);
-    return U_SUCCESS(status);
-}
-
-/// UTF-16 and UTF-32 without a mark show by the zero bytes of their separators and digits. Null for other text.
-char const* wide_encoding_of(std::string_view bytes) {
-    bytes = bytes.substr(0, 4096);
-    std::size_t zeros[4] = {};
-    for (std::size_t at = 0; at < bytes.size(); ++at) zeros[at % 4] += bytes[at] == '\0';
-    if (std::min(zeros[1], zeros[2]) * 8 > bytes.size()) return zeros[3] > zeros[0] ? "UTF-32LE" : "UTF-32BE";
-    std::size_t const even = zeros[0] + zeros[2], odd = zeros[1] + zeros[3];
-    if (std::max(even, odd) < 3 + bytes.size() / 16 + 4 * std::min(even, odd)) return nullptr;
-    return odd > even ? "UTF-16LE" : "UTF-16BE";
-}
-
-/// The first words with bytes beyond ASCII, with blanks between: only they tell encodings apart.
-std::string telling_words(std::string_view bytes, std::size_t enough) {
-    std::string words;
-    for (std::size_t from = 0; from < bytes.size() && words.size() < enough;) {
-        std::size_t const end = std::min(bytes.find_first_of(" ,;\t\r\n\"", from), bytes.size());
-        std::string_view const word = bytes.substr(from, end - from);
-        if (std::any_of(word.begin(), word.end(), is_high_byte))
-            words.append(words.empty() ? "" : " ").append(word.substr(0, 4096));
-        from = end + 1;
-    }
-    return words;
-}
-
-/// Other encodings, read as windows-1252, give runs of accents, or signs and capitals amid words.
-bool reads_as_western(std::string_view words) {
-    std::string text;
-    if (!convert_to_utf8(words, "windows-1252", text)) return false;
-    icu::UnicodeString const letters = as_unicode(" " + text + " "), joiners = as_unicode("’´–—·…°®™\u00a0\u00ad");
-    std::size_t accents = 0, oddities = 0, run = 0;
-    for (std::int32_t at = 1; at + 1 < letters.length(); ++at) {
-        char16_t const c = letters[at], before = letters[at - 1], behind = letters[at + 1];
-        run = c < 0x80 ? 0 : run + 1;
-        if (run == 0) continue;
-        ++accents;
-        bool const splits_word = !u_isalpha(c) && u_isalpha(before) && u_isalpha(behind) && joiners.indexOf(c) < 0;
-        oddities += c < 0xa0 || run > 2 || splits_word || (u_isupper(c) && u_islower(before));
-    }
-    return oddities * 40 <= accents;
-}
-
-/// Empty unless ICU's statistics have enough text and are sure.
-std::string encoding_by_statistics(std::string const& words) {
-    if (words.size() < 100) return {};
-    UErrorCode status = U_ZERO_ERROR;
-    icu::LocalUCharsetDetectorPointer const detector(ucsdet_open(&status));
-    ucsdet_setText(detector.getAlias(), words.data(), static_cast<std::int32_t>(words.size()), &status);
-    std::int32_t count = 0;
-    UCharsetMatch const** const matches = ucsdet_detectAll(detector.getAlias(), &count, &status);
-    if (U_FAILURE(status) || count == 0) return {};
-    std::int32_t const second = count > 1 ? ucsdet_getConfidence(matches[1], &status) : 0;
-    if (ucsdet_getConfidence(matches[0], &status) < second + 30) return {};
-    std::string const name = ucsdet_getName(matches[0], &status);
-    // The statistics go by language, and take the Latin code pages for each other.
-    return name.starts_with("ISO-8859") || name.starts_with("UTF") || name == "windows-1252" ? "" : name;
-}
-
-bool is_mostly_utf8(std::string_view bytes) {
-    std::size_t valid = 0, invalid = 0;
-    for (std::size_t at = 0; at < bytes.size();) {
-        std::size_t const size = is_high_byte(bytes[at]) ? valid_character_size(bytes.substr(at)) : 1;
-        valid += size > 1;
-        invalid += size == 0;
-        at += std::max<std::size_t>(size, 1);
-    }
-    return valid >= invalid;
-}
-
-std::string detect_encoding(std::string_view bytes, note_list& notes) {
-    if (char const* const wide = wide_encoding_of(bytes)) return wide;
-    std::size_t const invalid = find_invalid_utf8(bytes);
-    if (invalid == bytes.npos || bytes[invalid] == '\0' || is_mostly_utf8(bytes)) return "UTF-8";
-    std::string const words = telling_words(bytes, 8000), example = telling_words(bytes, 12);
-    std::string const guess = reads_as_western(words) ? "windows-1252" : encoding_by_statistics(words);
-    std::string text;
-    if (!guess.empty() && convert_to_utf8(example, guess, text)) {
-        notes.push_back("the file is not UTF-8 and is read as " + guess + ": if " + cited(text) +
-                        " looks wrong, add encoding=NAME");
-        return guess;
-    }
-    std::string hint = "Add the option that reads it right:";
-    for (char const* name : {"windows-1252", "windows-1250", "windows-1251", "windows-1253", "macintosh", "cp850",
-                             "shift_jis", "gb18030", "big5", "windows-949"}) {
-        if (convert_to_utf8(example, name, text)) hint += std::string("\n  encoding=") + name + " gives " + cited(text);
-    }
-    refuse_bytes(bytes.substr(0, invalid), "is not UTF-8, and its encoding cannot be detected", hint);
+    return std::string_view::npos;
 }
 
 std::string_view without_fence(std::string_view text) {
-    std::string_view const body = without_blanks(text);
+    if (!text.starts_with("```") || !without_blanks(text).ends_with("```")) return text;
     std::size_t const first = text.find_first_of("\r\n"), last = text.rfind("```");
-    return text.starts_with("```") && body.ends_with("```") && first < last ? text.substr(first, last - first) : text;
+    return first < last ? text.substr(first, last - first) : text;
+}
+
+/// Binary data often has as many zero bytes as UTF-16, but also has control characters that text lacks.
+void refuse_binary_data(std::string_view text) {
+    std::string_view const head = text.substr(0, 1024);
+    auto const count = std::ranges::count_if(head, [](char c) { return static_cast<unsigned char>(c) < '\t'; });
+    if (count >= 8 && static_cast<std::size_t>(count) * 16 > head.size() &&
+        std::ranges::any_of(head, [](char c) { return c > 0 && c < '\t'; }))
+        refuse_file("the file is binary data of an unknown format, not text",
+                    "Write the table as Parquet, CSV or JSON. If it is text, add encoding=NAME.");
 }
 
 }  // namespace
 
-file_text::file_text(std::string_view bytes, std::string const& named_encoding, note_list& notes) {
+file_text::file_text(std::string_view bytes, std::string const& named_encoding, note_list& notes,
+                     text_progress& progress)
+    : view_(bytes) {
     refuse_other_formats(bytes);
     UErrorCode status = U_ZERO_ERROR;
     std::int32_t mark_size = 0;
     char const* const marked = ucnv_detectUnicodeSignature(
         bytes.data(), static_cast<std::int32_t>(std::min<std::size_t>(bytes.size(), 4)), &mark_size, &status);
-    encoding_ = marked != nullptr ? marked : named_encoding.empty() ? detect_encoding(bytes, notes) : named_encoding;
+    encoding_ = marked != nullptr ? marked : named_encoding;
+    bool const is_guessed = encoding_.empty();
     if (char const* const wide = wide_encoding_of(bytes);
-        wide != nullptr && ucnv_compareNames(encoding_.c_str(), "UTF-16") == 0)
+        wide != nullptr && (is_guessed || ucnv_compareNames(encoding_.c_str(), "UTF-16") == 0))
         encoding_ = wide;
+    if (ucnv_compareNames(encoding_.c_str(), "UTF-8") == 0) encoding_ = "UTF-8";
+    std::size_t invalid = std::string_view::npos;
+    if (encoding_.empty() || encoding_ == "UTF-8") invalid = find_invalid_text(bytes, progress);
+    if (encoding_.empty() && invalid != std::string_view::npos) {
+        refuse_binary_data(bytes);
+        encoding_ = detect_legacy_encoding(bytes, invalid, notes, progress);
+    }
+    if (encoding_.empty()) encoding_ = "UTF-8";
     constexpr char const* damaged =
         "The file is truncated, or mixes encodings. If all of it is in another one, add encoding=NAME.";
-    view_ = bytes;
     if (encoding_ != "UTF-8" && !bytes.empty()) {
-        if (!convert_to_utf8(bytes, encoding_, converted_))
-            refuse_bytes(converted_, "has bytes that are not " + encoding_, damaged);
-        view_ = converted_;
+        progress.begin_pass(bytes.size(), 0.4);
+        bool const is_whole = convert_to_utf8(bytes, encoding_, [&](std::string_view piece, std::size_t offset) {
+            converted_.append(piece);
+            progress.reach(offset);
+        });
+        view_ = converted_.finish();
+        invalid = find_invalid_text(view_, progress);
+        if (is_guessed && (!is_whole || invalid != std::string_view::npos)) refuse_binary_data(view_);
+        if (!is_whole) refuse_bytes(view_, "has bytes that are not " + encoding_, damaged);
     }
-    if (std::size_t const at = find_invalid_utf8(view_); at != view_.npos) {
-        if (view_[at] != '\0') refuse_bytes(view_.substr(0, at), "has bytes that are not UTF-8", damaged);
-        refuse_bytes(view_.substr(0, at), "has a zero byte (NUL), which text cannot hold",
+    if (invalid != std::string_view::npos) {
+        if (view_[invalid] != '\0') refuse_bytes(view_.substr(0, invalid), "has bytes that are not UTF-8", damaged);
+        refuse_bytes(view_.substr(0, invalid), "has a zero byte (NUL), which text cannot hold",
                      "Remove them with tr -d '\\000'. If the file is UTF-16, add encoding=utf-16le.");
     }
     while (view_.starts_with("\xef\xbb\xbf")) view_.remove_prefix(3);
@@ -205,19 +127,10 @@ file_text::file_text(std::string_view bytes, std::string const& named_encoding, 
 
 std::size_t count_line_ends(std::string_view text) {
     std::size_t count = 0;
-    char before = '\0';
-    for (char const c : text) {
-        count += c == '\r' || (c == '\n' && before != '\r');
-        before = c;
+    for (std::size_t at = 0; (at = find_byte(text, at, is_line_end)) < text.size(); ++at) {
+        if (text[at] == '\r' || at == 0 || text[at - 1] != '\r') ++count;
     }
     return count;
-}
-
-std::string_view without_blanks(std::string_view text) {
-    auto const is_blank = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
-    while (!text.empty() && is_blank(text.front())) text.remove_prefix(1);
-    while (!text.empty() && is_blank(text.back())) text.remove_suffix(1);
-    return text;
 }
 
 std::string cited(std::string_view text) {

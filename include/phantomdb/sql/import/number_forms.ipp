@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
-#include <initializer_list>
+#include <span>
 
 namespace phantomdb::sql::importing {
 namespace {
@@ -15,9 +15,12 @@ namespace {
 constexpr std::string_view currency_signs[] = {"$",   "€",   "£",   "¥",   "₹",   "₽",  "₩", "R$",
                                                "USD", "EUR", "GBP", "CHF", "JPY", "kr", "zł"};
 constexpr std::string_view measure_signs[] = {"%", "°C", "°F", "kg", "mg", "km", "cm", "mm", "ms", "ml", "kWh", "lb"};
+constexpr std::string_view infinity_words[] = {"inf", "infinity"};
+constexpr std::string_view true_words[] = {"true", "yes", "wahr", "vrai", "verdadero"};
+constexpr std::string_view false_words[] = {"false", "no", "falsch", "faux", "falso"};
 
 /// In any letter case; `words` are in lower case.
-bool is_spelled_as(std::string_view text, std::initializer_list<std::string_view> words) {
+bool is_spelled_as(std::string_view text, std::span<std::string_view const> words) {
     auto const same = [](char c, char lower) { return (c >= 'A' && c <= 'Z' ? c + 32 : c) == lower; };
     return std::any_of(words.begin(), words.end(), [&](std::string_view word) {
         return std::equal(text.begin(), text.end(), word.begin(), word.end(), same);
@@ -40,20 +43,23 @@ std::string_view take_unit(std::string_view& text) {
     return {};
 }
 
-bool take_minus(std::string_view& text) {
+bool take_minus(std::string_view& text, plain_value& number) {
     if (take_prefix(text, "-")) return true;
     if (text.starts_with('(') && text.ends_with(')')) text.remove_prefix(1);
     else if (!text.ends_with('-')) return false;
     text.remove_suffix(1);
+    number.has_accounting_sign = true;
     return true;
 }
 
 /// The digits before the decimal mark, in groups of three or, as in India, of two before the last three.
-bool take_whole_part(std::string_view& text, char decimal, std::string& digits) {
+bool take_whole_part(std::string_view& text, char decimal, plain_value& number) {
+    std::string& digits = number.text;
     digits = take_digits(text);
     char const mark = text.empty() ? '\0' : text[0];
     if (mark != (decimal == '.' ? ',' : '.') && mark != ' ' && mark != '\'') return true;
     if (digits.empty() || digits.size() > 3) return false;
+    number.group_mark = mark;
     bool may_be_address = mark == '.';
     std::size_t groups = 1;
     std::string_view group;
@@ -98,14 +104,14 @@ std::optional<plain_value> read_number(std::string_view text, char decimal) {
     text = without_typography(text, room);
     plain_value number;
     bool const has_plus = take_prefix(text, "+");
-    bool is_negative = !has_plus && take_minus(text);
-    if (is_spelled_as(text, {"inf", "infinity"}))
+    bool is_negative = !has_plus && take_minus(text, number);
+    if (is_spelled_as(text, infinity_words))
         return plain_value{is_negative ? "-Infinity" : "Infinity", form_type::numeric};
     number.unit = take_unit(text);
     text = without_blanks(text);
-    if (!is_negative && !has_plus) is_negative = take_minus(text);
+    if (!is_negative && !has_plus) is_negative = take_minus(text, number);
 
-    if (!take_whole_part(text, decimal, number.text) || (number.text.size() > 1 && number.text[0] == '0')) return {};
+    if (!take_whole_part(text, decimal, number) || (number.text.size() > 1 && number.text[0] == '0')) return {};
     bool const has_fraction = take_prefix(text, {&decimal, 1});
     std::string_view const fraction = take_digits(text);
     if (has_fraction ? fraction.empty() : number.text.empty() || (has_plus && number.text.size() >= telephone_digits))
@@ -133,16 +139,13 @@ std::optional<plain_value> read_number(std::string_view text, char decimal) {
 }
 
 std::optional<plain_value> read_truth(std::string_view text) {
-    if (is_spelled_as(text, {"true", "yes", "wahr", "vrai", "verdadero"})) return plain_value{"true"};
-    if (is_spelled_as(text, {"false", "no", "falsch", "faux", "falso"})) return plain_value{"false"};
+    if (text == "t" || is_spelled_as(text, true_words)) return plain_value{"true"};
+    if (text == "f" || is_spelled_as(text, false_words)) return plain_value{"false"};
     return {};
 }
 
 bool marks_missing(std::string_view text) {
-    if (text.empty() || is_ascii_digit(text[0])) return false;
-    return is_spelled_as(
-        text, {"na", "n/a", "n.a.", "<na>", "nat", "null",    "none",    "\\n",   "-",     "--",     "–",     "—",
-               "?",  ".",   "..",   "#n/a", "#nv", "#div/0!", "#value!", "#ref!", "#num!", "#name?", "#null!"});
+    return !text.empty() && may_mark_missing(text) && is_spelled_as(text, missing_marks);
 }
 
 }  // namespace phantomdb::sql::importing

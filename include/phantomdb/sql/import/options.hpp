@@ -30,6 +30,13 @@ struct import_options {
     std::optional<std::string>
         rows;  ///< rows=KEY: the member of a JSON object that holds the rows; empty: the object is the row
 
+    std::optional<unsigned> century;   ///< century=YEAR: the first of the hundred years that `25/12/55` can be in
+    std::vector<std::string> numbers;  ///< numbers=COLUMN,…: `2-` and `912 345 678` are numbers in these; * is all
+    std::optional<bool> row_names;     ///< row_names=yes|no: each row begins with a name that has no heading
+    bool keeps_formulas = false;       ///< formulas=keep|read: `="007"` stays as it is
+    /// flatten=yes|no|KEY,…: the keys whose JSON objects become columns; * is all
+    std::optional<std::vector<std::string>> flatten;
+
     /// Takes one `name=value`, as above and as hints of errors write it. Throws 22023 with what is allowed.
     void set(std::string_view assignment);
 };

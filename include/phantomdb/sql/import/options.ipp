@@ -38,6 +38,13 @@ struct option_text {
         if (failure != std::errc() || end != value.data() + value.size()) refuse(allowed);
         return number;
     }
+    void append_names(std::vector<std::string>& names) const {
+        for (std::size_t from = 0; from < value.size();) {
+            std::size_t const end = std::min(value.find(',', from), value.size());
+            names.emplace_back(value.substr(from, end - from));
+            from = end + 1;
+        }
+    }
 };
 
 }  // namespace
@@ -67,17 +74,24 @@ void import_options::set(std::string_view assignment) {
     } else if (name == "null") null = value;
     else if (name == "pad") pad = option.one_of<bool>({{"yes", true}, {"no", false}});
     else if (name == "rows") rows = value;
-    else if (name == "text") {
-        for (std::size_t from = 0; from < value.size();) {
-            std::size_t const end = std::min(value.find(',', from), value.size());
-            text.emplace_back(value.substr(from, end - from));
-            from = end + 1;
-        }
+    else if (name == "text") option.append_names(text);
+    else if (name == "numbers") option.append_names(numbers);
+    else if (name == "row_names") row_names = option.one_of<bool>({{"yes", true}, {"no", false}});
+    else if (name == "formulas") keeps_formulas = option.one_of<bool>({{"keep", true}, {"read", false}});
+    else if (name == "century") {
+        constexpr char const* allowed = "the first of a hundred years, from 1000 to 9900, such as 1900 or 1930";
+        std::size_t const year = option.count(allowed);
+        if (year < 1000 || year > 9900) option.refuse(allowed);
+        century = static_cast<unsigned>(year);
+    } else if (name == "flatten") {
+        flatten.emplace();
+        if (value == "yes") flatten->emplace_back("*");
+        else if (value != "no") option.append_names(*flatten);
     } else {
         throw error(errc::invalid_parameter_value, "there is no import option \"" + std::string(assignment) + "\"")
             .with_hint(
                 "Write NAME=VALUE with format, encoding, separator, quote, escape, skip, footer, header, decimal, "
-                "dates, null, text, pad or rows.");
+                "dates, century, null, text, numbers, formulas, pad, row_names, rows or flatten.");
     }
 }
 

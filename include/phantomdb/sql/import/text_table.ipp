@@ -1,13 +1,10 @@
 #pragma once
 
-#include <phantomdb/base/arena.hpp>
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/import/column_group.hpp>
 #include <phantomdb/sql/import/column_names.hpp>
+#include <phantomdb/sql/import/text_rows.hpp>
 #include <phantomdb/sql/import/text_table.hpp>
-#include <phantomdb/sql/parse/parser.hpp>
-#include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
 #include <map>
@@ -16,62 +13,56 @@
 namespace phantomdb::sql::importing {
 namespace {
 
-row_source rows_of_text(std::string_view text, import_options const& options, note_list& notes) {
+row_source rows_of_text(std::string_view text, import_options const& options, note_list& notes,
+                        text_progress& progress) {
     std::string_view const body = without_blanks(text);
     if (body.empty()) refuse_file("the file is empty", "");
     bool const looks_like_json =
         body[0] == '{' || body[0] == '[' || (body[0] == '/' && (body.back() == '}' || body.back() == ']'));
     bool const is_json =
         options.format ? options.format == import_format::json : looks_like_json && !options.separator && !options.skip;
-    return is_json ? json_rows(text, options, notes) : csv_rows(text, options, notes);
-}
-
-void append_for_copy(std::string& piece, std::string_view value) {
-    for (char const c : value) {
-        switch (c) {
-            case '\\': piece += "\\\\"; break;
-            case '\t': piece += "\\t"; break;
-            case '\n': piece += "\\n"; break;
-            case '\r': piece += "\\r"; break;
-            default: piece += c;
-        }
-    }
+    return is_json ? json_rows(text, options, notes, progress) : csv_rows(text, options, notes, progress);
 }
 
 struct text_file {
     import_layout layout;
     file_text text;
     row_source source;
-    row_reader unsent = source.from_start;
     std::vector<column_profile> profiles;  ///< one a field
     std::vector<std::size_t> loaded;       ///< the field of each column of the layout
-    std::set<std::string> text_names;      ///< The names in `import_options::text` that this file has.
+    std::set<std::string> option_names;    ///< The names in the options `text` and `numbers` that this file has.
 
-    text_file(std::string_view bytes, import_options const& options)
-        : text(bytes, options.encoding, layout.notes), source(rows_of_text(text.view(), options, layout.notes)) {}
+    text_file(std::string_view bytes, import_options const& options, text_progress& progress)
+        : text(bytes, options.encoding, layout.notes, progress),
+          source(rows_of_text(text.view(), options, layout.notes, progress)) {}
 
     /// `earlier` has the columns of the files before this one.
     void find_columns(import_options const& options, std::vector<import_column> const& existing,
-                      std::vector<import_column> const& earlier, std::function<void(double)> const& progress) {
+                      std::vector<import_column> const& earlier, text_progress& progress) {
         bool const has_header = std::any_of(source.headings.begin(), source.headings.end(),
                                             [](std::string const& heading) { return !heading.empty(); });
         std::vector<import_column> columns = new_columns(source.headings, layout.notes);
         if (existing.empty()) join_columns(columns, earlier, has_header);
         else match_columns(columns, existing, has_header);
         for (std::string const& name : options.text) {
-            if (keep_as_text(columns, name)) text_names.insert(name);
+            if (keep_as_text(columns, name)) option_names.insert(name);
         }
-        for (import_column const& column : columns) profiles.emplace_back(column.name, column.type, options);
-        file_row row;
-        std::size_t bytes_read = 0;
-        for (auto reader = source.from_start; reader(row); ++layout.rows) {
-            for (std::size_t f = 0; f < profiles.size(); ++f) {
-                profiles[f].add(row.fields[f], row.line);
-                bytes_read += row.fields[f].text.size() + 1;
+        profiles.reserve(columns.size());
+        for (import_column const& column : columns) {
+            profiles.emplace_back(column.name, column.type, options);
+            for (std::string const& name : options.numbers) {
+                if (name != "*" && name != column.name && name != column.heading) continue;
+                profiles.back().expect_numbers();
+                option_names.insert(name);
             }
-            if (layout.rows % 4096 == 0)
-                progress(std::min(1.0, static_cast<double>(bytes_read) / static_cast<double>(text.view().size())));
         }
+        progress.begin_pass(text.view().size(), 1);
+        source.visit_rows([&](file_row const& row) {
+            file_field const* field = row.fields.data();
+            for (column_profile& profile : profiles) profile.add(*field++, row.line);
+            ++layout.rows;
+            progress.reach(row.offset);
+        });
         for (std::size_t f = 0; f < profiles.size(); ++f) {
             bool const is_margin = has_header || (f > 0 && f + 1 == profiles.size() && f >= existing.size());
             if (is_margin && columns[f].heading.empty() && profiles[f].is_empty()) continue;
@@ -96,88 +87,41 @@ struct text_file {
     void describe() {
         layout.summary = source.format + ", " + text.encoding() + (source.details.empty() ? "" : ", ") + source.details;
         if (layout.rows == 0) layout.notes.push_back("the file has no rows below its header");
-        file_row row;
-        for (auto reader = source.from_start; layout.first_rows.size() < 5 && reader(row);) {
+        for (text_rows first = rows(); layout.first_rows.size() < 5 && first.next();) {
             auto& values = layout.first_rows.emplace_back();
-            for (std::size_t const f : loaded) values.push_back(profiles[f].convert(row.fields[f]));
-        }
-    }
-};
-
-/// Parses the values that COPY would get.
-class text_value_reader final : public formats::table_reader {
-public:
-    explicit text_value_reader(text_file const& file)
-        : file_(&file),
-          reader_(file.source.from_start),
-          wanted_(file.loaded.size(), true),
-          values_(file.loaded.size()) {
-        for (import_column const& column : file.layout.columns) {
-            parsed_script const script = parse("SELECT NULL::" + column.type);
-            ast const cast = script.statements().front().node.list("targetList").front()["val"];
-            columns_.push_back({column.name, type_of(cast["typeName"], script.text())});
+            for (std::size_t c = 0; c < loaded.size(); ++c) values.emplace_back(first.text(c));
         }
     }
 
-    std::vector<formats::file_column> const& columns() const override { return columns_; }
-    std::uint64_t row_count() const override { return file_->layout.rows; }
-    void rewind(std::vector<bool> const& wanted) override {
-        wanted_ = wanted;
-        reader_ = file_->source.from_start;
+    text_rows rows() const {
+        std::vector<text_rows::column> columns;
+        columns.reserve(loaded.size());
+        for (std::size_t const f : loaded) columns.push_back({f, &profiles[f]});
+        return {source.from_start, std::move(columns)};
     }
-    std::span<nullable_datum const> next_row() override {
-        if (!reader_(row_)) return {};
-        memory_.reset();
-        for (std::size_t c = 0; c < values_.size(); ++c) {
-            std::size_t const f = file_->loaded[c];
-            auto const text = wanted_[c] ? file_->profiles[f].convert(row_.fields[f]) : std::nullopt;
-            values_[c] = text ? parse_text(columns_[c].type, memory_.copy(*text), memory_, {}) : nullable_datum{};
-        }
-        return values_;
-    }
-
-private:
-    text_file const* file_;
-    row_reader reader_;
-    file_row row_;
-    std::vector<formats::file_column> columns_;
-    std::vector<bool> wanted_;
-    std::vector<nullable_datum> values_;
-    arena memory_;
 };
 
 class text_table final : public file_table {
 public:
-    explicit text_table(std::unique_ptr<text_file> file) : file_(std::move(file)) {}
+    explicit text_table(std::unique_ptr<text_file> file) : file_(std::move(file)), unsent_(file_->rows()) {}
 
     import_layout const& layout() const override { return file_->layout; }
     std::unique_ptr<formats::table_reader> reader() const override {
-        return std::make_unique<text_value_reader>(*file_);
+        return read_text_values(file_->rows(), file_->layout);
     }
-
-    bool next_rows(std::string& piece) override {
-        piece.clear();
-        for (file_row row; piece.size() < 65536 && file_->unsent(row);) {
-            for (std::size_t const f : file_->loaded) {
-                if (auto const value = file_->profiles[f].convert(row.fields[f])) append_for_copy(piece, *value);
-                else piece += "\\N";
-                piece += '\t';
-            }
-            piece.back() = '\n';
-        }
-        return !piece.empty();
-    }
+    bool next_rows(std::string& piece) override { return unsent_.next_piece(piece); }
 
     std::size_t line_of_row(std::size_t row) const override {
-        file_row current;
-        for (auto reader = file_->source.from_start; row > 0; --row) {
-            if (!reader(current)) return 0;
+        text_rows rows = file_->rows();
+        for (; row > 0; --row) {
+            if (!rows.next()) return 0;
         }
-        return current.line;
+        return rows.line();
     }
 
 private:
     std::unique_ptr<text_file> file_;
+    text_rows unsent_;
 };
 
 /// Reads the files for one table. It lives for one call, and refers to its arguments.
@@ -188,7 +132,8 @@ public:
 
     std::vector<std::unique_ptr<file_table>> read() {
         for_each_file([&](std::size_t n) { read_file(n); });
-        check_text_option();
+        check_option("text", &import_options::text);
+        check_option("numbers", &import_options::numbers);
         std::map<std::string, column_group> groups;
         for_each_file([&](std::size_t n) {
             text_file& file = *files_[n];
@@ -220,8 +165,10 @@ private:
     }
 
     void read_file(std::size_t n) {
-        text_file& file = *files_.emplace_back(std::make_unique<text_file>(sources_[n].bytes, sources_[n].options));
-        file.find_columns(sources_[n].options, existing_, columns_, sources_[n].progress);
+        text_progress progress(sources_[n].progress);
+        text_file& file =
+            *files_.emplace_back(std::make_unique<text_file>(sources_[n].bytes, sources_[n].options, progress));
+        file.find_columns(sources_[n].options, existing_, columns_, progress);
         for (import_column const& column : file.layout.columns) {
             auto const known = std::ranges::find(columns_, column.name, &import_column::name);
             if (known == columns_.end()) {
@@ -235,12 +182,12 @@ private:
         }
     }
 
-    void check_text_option() {
+    void check_option(std::string const& option, std::vector<std::string> import_options::* names) {
         for_each_file([&](std::size_t n) {
-            for (std::string const& name : sources_[n].options.text) {
-                if (std::ranges::none_of(files_, [&](auto const& file) { return file->text_names.contains(name); }))
+            for (std::string const& name : sources_[n].options.*names) {
+                if (std::ranges::none_of(files_, [&](auto const& file) { return file->option_names.contains(name); }))
                     throw error(errc::undefined_column, "the file has no column " + cited(name))
-                        .with_hint("Check text=COLUMN.");
+                        .with_hint("Check " + option + "=COLUMN.");
             }
         });
     }
