@@ -46,6 +46,11 @@ node binding::call_node(ast e) {
     if (node const range = range_constructor(e, names, operands); range != none) return range;
     if (names.size() > 1 && names[names.size() - 2] == "phantom") {
         own = "phantom." + std::string(name);
+        if (name == "find" || name == "aggregate" || name == "insert" || name == "update" || name == "delete") {
+            throw at(error(errc::wrong_object_type, own + " returns rows, and must be called in FROM")
+                         .with_hint("Write SELECT * FROM " + own + "(...)."),
+                     location);
+        }
         name = own;
     } else if (names.size() > 1 && names[names.size() - 2] != "pg_catalog" && !is_of_extension(name) &&
                !query::is_of_packed_extension(name) &&
