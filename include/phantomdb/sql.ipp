@@ -285,6 +285,7 @@
 #include <phantomdb/sql/dispatch/two_phase.ipp>
 #include <phantomdb/sql/dispatch/utility.ipp>
 #include <phantomdb/sql/documents/bind.ipp>
+#include <phantomdb/sql/documents/lookup.ipp>
 #include <phantomdb/sql/documents/request.ipp>
 #include <phantomdb/sql/documents/selection.ipp>
 #include <phantomdb/sql/documents/steps.ipp>

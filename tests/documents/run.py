@@ -19,29 +19,14 @@ from concurrent.futures import ThreadPoolExecutor
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "support"))
 
+import cases  # noqa: E402
 import servers  # noqa: E402
+from psql import PROGRAMS, answers, quoted  # noqa: E402
 
-PROGRAMS = pathlib.Path("/usr/lib/postgresql/15/bin")
 PATHS = ["a", "b", "a.b", "b.0"]
 
 
-def answers(address: str, statements: list[str]) -> list[list[str]]:
-    """The lines that psql prints for each statement, in one session."""
-    script = "".join(f"{statement}\n\\echo @@\n" for statement in statements)
-    command = [str(PROGRAMS / "psql"), "-XqAt", "-v", "VERBOSITY=verbose", address]
-    output = subprocess.run(command, input=script, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False).stdout
-    parts = output.split("@@\n")[:-1]
-    assert len(parts) == len(statements), (statements[len(parts)], output[-500:])
-    noise = ("LINE ", "SCHEMA NAME", "TABLE NAME", "CONSTRAINT NAME", "LOCATION", "^")
-    return [[line for line in part.splitlines() if not line.strip().startswith(noise)] for part in parts]
-
-
-def quoted(value: object) -> str:
-    return "'" + json.dumps(value).replace("'", "''") + "'"
-
-
-def statements_answer_as_written(address: str, rewrite: bool) -> None:
-    file = HERE / "statements.sql"
+def statements_answer_as_written(address: str, file: pathlib.Path, rewrite: bool) -> None:
     written = file.read_text().splitlines()
     statements = [line for line in written if not line.startswith("-->")]
     seen = []
@@ -51,6 +36,13 @@ def statements_answer_as_written(address: str, rewrite: bool) -> None:
     if rewrite:
         file.write_text("\n".join(seen) + "\n")
     assert rewrite or seen == written, "\n".join(difflib.unified_diff(written, seen, lineterm=""))
+
+
+def calls_return_what_mongodb_did(address: str) -> None:
+    """compare_mongodb.py has recorded the results."""
+    for batch in json.loads((HERE / "mongodb_results.json").read_text()):
+        for case, outcome in zip(batch["cases"], cases.run_on_phantomd(address, batch), strict=True):
+            assert cases.agree(outcome, case["outcome"]), (case, outcome, batch["local"], batch["foreign"])
 
 
 def any_value(chance: random.Random, depth: int) -> object:
@@ -194,7 +186,9 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as folder, servers.ending_all():
         server = servers.Phantomd(options.build / "phantomd", pathlib.Path(folder))
         address = f"postgresql://postgres@127.0.0.1:{server.port}/postgres"
-        statements_answer_as_written(address, options.rewrite)
+        for name in "statements.sql", "operators.sql":
+            statements_answer_as_written(address, HERE / name, options.rewrite)
+        calls_return_what_mongodb_did(address)
         indexes_find_what_scans_do(address, random.Random(options.seed), options.rounds)
         gin_indexes_find_what_scans_do(address, random.Random(options.seed), options.rounds)
         competing_clients_lose_nothing(address)

@@ -1,12 +1,15 @@
-/// @file Defines what functions/documents/change.hpp declares.
+/// @file Implements how a change finds the values that it changes, and rebuilds the document around them.
+///
+/// All paths of a change descend together, so a container is rebuilt once however many of its parts change.
 #pragma once
 
-#include <phantomdb/functions/documents/change.hpp>
-#include <phantomdb/functions/documents/filter.hpp>
-#include <phantomdb/value/document.hpp>
-#include <phantomdb/value/document_builder.hpp>
+#include <phantomdb/functions/documents/change_operators.hpp>
+#include <phantomdb/functions/documents/positional.hpp>
+#include <phantomdb/functions/documents/values.hpp>
 
 #include <algorithm>
+#include <span>
+#include <tuple>
 
 namespace phantomdb::documents {
 
@@ -19,56 +22,204 @@ bool is_replacement(document_view change) {
     return true;
 }
 
-void check_change_operand(std::string_view word, std::string_view path, document_view operand) {
-    if (!detail::is_valid_value(operand.bytes(), check_path(path) + 2))
-        throw error(errc::statement_too_complex, "document is nested too deeply");
-    if (word == "$inc" && !operand.is_number()) refuse("$inc needs a number, not " + excerpt(operand));
-    if (word == "$pull") check_element_condition(operand);
-    if ((word == "$push" || word == "$addToSet") && has_operators(operand)) {
-        maybe_value const each = operand.find("$each");
-        if (!each || !each->is_array() || operand.size() > 1)
-            refuse(std::string(word) + " needs a value or {\"$each\": [...]}, not " + excerpt(operand));
-    }
-}
+/// An operator on its way to its value.
+struct pending_edit {
+    change_operator const* action;
+    change_target target;
+    std::string_view rest;    ///< These steps lead from the current value to the target.
+    std::string_view step{};  ///< This step led to the current value.
+    std::size_t place = 0;    ///< This is the step as an index, in an array.
+};
 
-std::string changed_array(std::string_view word, document_view before, document_view operand) {
-    std::vector<document_view> elements;
-    for (std::size_t i = 0; i < before.size(); ++i) {
-        if (word != "$pull" || !element_meets(before.element(i), operand)) elements.push_back(before.element(i));
+/// Applies a checked change to a document. It borrows its arguments.
+class change_walker {
+public:
+    change_walker(document_view document, update_context const& context) : document_(document), context_(context) {}
+
+    std::string run(document_view change) {
+        std::vector<pending_edit> edits;
+        for (std::size_t i = 0; i < change.size(); ++i) {
+            change_operator const& action = change_operator_named(change.key(i));
+            document_view const operands = change.member(i);
+            for (std::size_t k = 0; k < operands.size(); ++k) {
+                change_target const target{action.name, operands.key(k), operands.member(k)};
+                edits.push_back({&action, target, target.path});
+                if (action.name == "$rename") add_renamed_value(edits, target);
+            }
+        }
+        change_result result = edits.empty() ? change_result() : apply(document_, edits);
+        return result.what == change_result::action::replace ? std::move(result.bytes) : std::string(document_.bytes());
     }
-    auto const add = [&](document_view value) {
+
+private:
+    using edit_span = std::span<pending_edit>;
+
+    void add_renamed_value(std::vector<pending_edit>& edits, change_target const& rename) const {
+        maybe_value const value = value_at(document_, rename.path);
+        if (!value) return;
+        std::string_view const new_path = rename.operand.as_string();
+        for (std::string_view const path : {rename.path, new_path}) {
+            for (std::size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.', dot + 1)) {
+                if (value_at(document_, path.substr(0, dot)).value_or(document_view()).is_array())
+                    refuse("cannot apply $rename to \"" + std::string(path) + "\", which is inside an array");
+            }
+        }
+        check_depth(*value, check_path(new_path));
+        edits.push_back({&change_operator_named("$set"), {rename.word, new_path, *value}, new_path});
+    }
+
+    [[noreturn]] static void refuse_conflict(pending_edit const& a, pending_edit const& b) {
+        refuse("paths \"" + std::string(a.target.path) + "\" and \"" + std::string(b.target.path) + "\" overlap");
+    }
+
+    /// It reorders the edits, and takes steps off them.
+    change_result apply(maybe_value before, edit_span edits) {
         check_cancelled();
-        auto const is_same = [&](document_view one) { return compare(one, value) == 0; };
-        if (word == "$push" || std::ranges::none_of(elements, is_same)) elements.push_back(value);
-    };
-    if (maybe_value const each = operand.find("$each")) {
-        for (std::size_t i = 0; i < each->size(); ++i) add(each->element(i));
-    } else if (word != "$pull") {
-        add(operand);
+        pending_edit const& first = edits.front();
+        bool const has_selector = selects_elements(split_path(first.rest).first);
+        for (pending_edit const& other : edits.subspan(1)) {
+            if (first.rest.empty() || other.rest.empty() ||
+                selects_elements(split_path(other.rest).first) != has_selector)
+                refuse_conflict(first, other);
+        }
+        if (first.rest.empty()) return first.action->apply(first.target, before, context_);
+        for (pending_edit& edit : edits) {
+            std::tie(edit.step, edit.rest) = split_path(edit.rest);
+            if (edit.step == "$") edit.step = position();
+        }
+        if (has_selector) return apply_to_selected(before, edits);
+        if (!before || before->is_object())
+            return apply_to_members(before.value_or(document_view(empty_object)), edits);
+        edits = without_dead_ends(*before, edits);
+        return edits.empty() ? change_result() : apply_to_places(*before, edits);
     }
-    document_builder builder;
-    builder.begin_array();
-    for (document_view element : elements) builder.value(element);
-    builder.end_array();
-    return builder.take();
-}
 
-std::string changed_at(document_view document, std::string_view word, std::string_view path, document_view operand) {
-    if (word == "$set") return with_value_at(document, path, operand);
-    maybe_value const before = value_at(document, path);
-    if (!before && (word == "$unset" || word == "$pull")) return std::string(document.bytes());
-    if (word == "$unset") return with_value_at(document, path, std::nullopt);
-    if (before && !(word == "$inc" ? before->is_number() : before->is_array()))
-        refuse("cannot apply " + std::string(word) + " to \"" + std::string(path) + "\", which is " + excerpt(*before));
-    if (word != "$inc")
-        return with_value_at(document, path,
-                             document_view(changed_array(word, before.value_or(document_view()), operand)));
-    if (!before) return with_value_at(document, path, operand);
-    document_builder sum;
-    arena digits;
-    sum.number(exact::add(before->as_numeric(digits), operand.as_numeric(digits), digits));
-    return with_value_at(document, path, document_view(sum.take()));
-}
+    std::string_view position() {
+        if (!context_.filter) {
+            throw error(errc::feature_not_supported, "the step $ is not supported without a filter")
+                .with_hint("Use phantom.update, with a filter that is not volatile.");
+        }
+        // A new document was not matched by anything.
+        document_view const filter = context_.inserts ? document_view(empty_object) : *context_.filter;
+        if (position_.empty()) position_ = std::to_string(matched_position(document_, filter));
+        return position_;
+    }
+
+    /// Returns the edits whose step is an index into `value`, which is not an object. The others must not need their target.
+    edit_span without_dead_ends(document_view value, edit_span edits) {
+        std::size_t count = 0;
+        for (pending_edit& edit : edits) {
+            if (std::optional<std::size_t> const place = value.is_array() ? array_place(edit.step) : std::nullopt) {
+                edit.place = *place;
+                std::swap(edits[count++], edit);
+            } else if (!edit.action->ignores_dead_ends && (edit.target.word != "$setOnInsert" || context_.inserts)) {
+                refuse("cannot make member \"" + std::string(edit.step) + "\" in " + excerpt(value));
+            } else if (edit.rest.find("$[") != std::string_view::npos) {
+                apply(std::nullopt, {&edit, 1});  // It fails, because the array is missing.
+            }
+        }
+        return edits.first(count);
+    }
+
+    /// Calls `visit` with each run of edits that have the same `key`, in ascending order.
+    template <class Key>
+    static void each_group(edit_span edits, Key pending_edit::* key, function_ref<void(edit_span)> visit) {
+        std::ranges::sort(edits, {}, key);
+        while (!edits.empty()) {
+            auto const end = std::ranges::upper_bound(edits, edits.front().*key, {}, key);
+            auto const count = static_cast<std::size_t>(end - edits.begin());
+            visit(edits.first(count));
+            edits = edits.subspan(count);
+        }
+    }
+
+    change_result apply_to_members(document_view object, edit_span edits) {
+        std::vector<std::pair<std::string_view, change_result>> results;
+        each_group(edits, &pending_edit::step, [&](edit_span group) {
+            std::string_view const key = group.front().step;
+            change_result result = apply(object.find(key), group);
+            if (result.what != change_result::action::keep) results.emplace_back(key, std::move(result));
+        });
+        if (results.empty()) return {};
+        if (auto const& [key, only] = results.front(); results.size() == 1) {
+            maybe_value const value = only.bytes.empty() ? maybe_value() : document_view(only.bytes);
+            return change_result::replacement(with_member(object, key, value));
+        }
+        document_builder builder;
+        builder.begin_object();
+        for (std::size_t i = 0; i < object.size(); ++i) {
+            if (std::ranges::binary_search(results, object.key(i), {}, [](auto const& entry) { return entry.first; }))
+                continue;
+            builder.key(object.key(i));
+            builder.value(object.member(i));
+        }
+        for (auto const& [key, result] : results) {
+            if (result.what == change_result::action::remove) continue;
+            builder.key(key);
+            builder.value(document_view(result.bytes));
+        }
+        builder.end_object();
+        return change_result::replacement(builder.take());
+    }
+
+    /// An array that is being edited. A removed element becomes null, and so do the gaps before a new one.
+    class edited_array {
+    public:
+        explicit edited_array(document_view array) : elements_(elements_of(array)) {}
+
+        void set(std::size_t place, change_result const& result) {
+            constexpr std::size_t max_padding = 100'000;
+            if (result.what == change_result::action::keep) return;
+            if (place > elements_.size() + max_padding)
+                refuse("place " + std::to_string(place) + " is too far behind the array's end");
+            if (place >= elements_.size()) elements_.resize(place + 1);
+            elements_[place] = result.bytes.empty() ? document_view() : document_view(memory_.copy(result.bytes));
+            is_changed_ = true;
+        }
+
+        change_result result() const {
+            return is_changed_ ? change_result::replacement(encode_array(elements_)) : change_result();
+        }
+
+    private:
+        std::vector<document_view> elements_;
+        arena memory_;
+        bool is_changed_ = false;
+    };
+
+    change_result apply_to_places(document_view array, edit_span edits) {
+        edited_array edited(array);
+        each_group(edits, &pending_edit::place, [&](edit_span group) {
+            std::size_t const place = group.front().place;
+            edited.set(place, apply(place < array.size() ? array.element(place) : maybe_value(), group));
+        });
+        return edited.result();
+    }
+
+    change_result apply_to_selected(maybe_value array, edit_span edits) {
+        if (!array || !array->is_array()) {
+            refuse(std::string(edits.front().step) + " in \"" + std::string(edits.front().target.path) +
+                   "\" needs an array, not " + (array ? excerpt(*array) : "a missing value"));
+        }
+        std::vector<element_selector> selectors;
+        for (pending_edit const& edit : edits) selectors.emplace_back(edit.step, context_.array_filters);
+        edited_array edited(*array);
+        std::vector<pending_edit> selected;
+        for (std::size_t place = 0; place < array->size(); ++place) {
+            check_cancelled();
+            selected.clear();
+            for (std::size_t i = 0; i < edits.size(); ++i) {
+                if (selectors[i].selects(array->element(place))) selected.push_back(edits[i]);
+            }
+            if (!selected.empty()) edited.set(place, apply(array->element(place), selected));
+        }
+        return edited.result();
+    }
+
+    document_view document_;
+    update_context const& context_;
+    std::string position_;  ///< This is the index for `$`, once it is known.
+};
 
 }  // namespace
 
@@ -83,45 +234,34 @@ void refuse_overlap(std::vector<std::string_view> paths) {
 }
 
 void check_change(document_view change) {
-    static constexpr std::string_view words[] = {"$set", "$unset", "$inc", "$push", "$addToSet", "$pull"};
     if (!change.is_object()) refuse("a change must be an object, not " + excerpt(change));
     if (is_replacement(change)) return;
     std::vector<std::string_view> paths;
     for (std::size_t i = 0; i < change.size(); ++i) {
-        std::string_view const word = change.key(i);
+        change_operator const& action = change_operator_named(change.key(i));
         document_view const operands = change.member(i);
-        if (std::ranges::count(words, word) == 0) {
-            refuse("unknown operator " + std::string(word),
-                   "A change is a whole document, or has only $set, $unset, $inc, $push, $addToSet and $pull.");
-        }
-        if (!operands.is_object()) refuse(std::string(word) + " needs an object of paths");
+        if (!operands.is_object()) refuse(std::string(action.name) + " needs an object of paths");
         for (std::size_t k = 0; k < operands.size(); ++k) {
-            check_change_operand(word, operands.key(k), operands.member(k));
-            paths.push_back(operands.key(k));
+            change_target const target{action.name, operands.key(k), operands.member(k)};
+            check_depth(target.operand, check_positional_path(target.path) + 2);
+            action.check(target);
+            paths.push_back(target.path);
+            if (action.name == "$rename") paths.push_back(target.operand.as_string());
         }
     }
     refuse_overlap(std::move(paths));
 }
 
-std::string changed(document_view document, document_view change) {
+std::string updated(document_view document, document_view change, update_context const& context) {
     maybe_value const id = document.find("_id");
-    std::string result;
-    if (is_replacement(change)) {
-        result = with_member(change, "_id", change.find("_id") ? change.find("_id") : id);
-    } else {
-        for (std::size_t i = 0; i < change.size(); ++i) {
-            document_view const operands = change.member(i);
-            for (std::size_t k = 0; k < operands.size(); ++k) {
-                check_cancelled();
-                result = changed_at(result.empty() ? document : document_view(result), change.key(i), operands.key(k),
-                                    operands.member(k));
-            }
-        }
-        if (result.empty()) result = document.bytes();
-    }
+    std::string result = is_replacement(change)
+                             ? with_member(change, "_id", change.find("_id") ? change.find("_id") : id)
+                             : change_walker(document, context).run(change);
     if (id && compare(*id, document_view(result).find("_id").value_or(document_view())) != 0)
         refuse("_id cannot be changed", "Delete the document and insert another one.");
     return result;
 }
+
+std::string changed(document_view document, document_view change) { return updated(document, change, {}); }
 
 }  // namespace phantomdb::documents

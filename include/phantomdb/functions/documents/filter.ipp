@@ -1,7 +1,9 @@
-/// @file Defines what functions/documents/filter.hpp declares. Filters are read from their jsonb bytes; nothing is compiled or allocated.
+/// @file Defines what functions/documents/filter.hpp declares. Filters are interpreted from their jsonb bytes.
 #pragma once
 
+#include <phantomdb/functions/documents/expression.hpp>
 #include <phantomdb/functions/documents/filter.hpp>
+#include <phantomdb/functions/documents/type_order.hpp>
 #include <phantomdb/functions/regex_cache.hpp>
 #include <phantomdb/value/document.hpp>
 
@@ -19,6 +21,33 @@ bool any_element_of(document_view value, Test const& test) {
         if (test(value.element(i))) return true;
     }
     return false;
+}
+
+/// Returns the name of a type that `$type` gives by name or by MongoDB's number. It is empty unless JSON has that type.
+std::string_view requested_type(document_view type) {
+    constexpr std::pair<std::string_view, std::int64_t> numbered[] = {
+        {"string", 2}, {"object", 3}, {"array", 4}, {"bool", 8}, {"null", 10}};
+    if (type.is_string() && type.as_string() == "number") return "number";
+    for (auto const& [name, number] : numbered) {
+        if (type.is_string() ? type.as_string() == name : whole_number(type) == number) return name;
+    }
+    return {};
+}
+
+bool has_requested_type(document_view value, document_view types) {
+    auto const is_its_type = [&](document_view type) { return requested_type(type) == type_alias(value); };
+    return types.is_array() ? any_element_of(types, is_its_type) : is_its_type(types);
+}
+
+numeric whole_part(document_view number, arena& digits) { return exact::trunc(number.as_numeric(digits), 0, digits); }
+
+/// `$mod` ignores the fractions of all three numbers.
+bool has_remainder(document_view value, document_view divisor_and_remainder) {
+    if (!value.is_number()) return false;
+    arena digits;
+    numeric const divisor = whole_part(divisor_and_remainder.element(0), digits);
+    numeric const remainder = whole_part(divisor_and_remainder.element(1), digits);
+    return exact::modulo(whole_part(value, digits), divisor, digits) == remainder;
 }
 
 /// What operators are tried on: the values at a path, or with an empty path one element of an array, taken whole.
@@ -68,6 +97,12 @@ private:
                 return any_element_of(end, [&](document_view element) { return element_meets(element, operand); });
             });
         }
+        if (word == "$mod") return any_value([&](document_view value) { return has_remainder(value, operand); });
+        if (word == "$type") {
+            auto const fits = [&](document_view value) { return has_requested_type(value, operand); };
+            return any_end(
+                [&](document_view end) { return fits(end) || (!path_.empty() && any_element_of(end, fits)); });
+        }
         maybe_value const letters = condition.find("$options");
         return any_value([&](document_view value) {
             return value.is_string() &&
@@ -93,7 +128,8 @@ private:
 
 class filter_checker {
 public:
-    explicit filter_checker(std::size_t depth = 0) : depth_(depth) {
+    explicit filter_checker(std::size_t depth = 0, bool is_of_element = false)
+        : depth_(depth), is_of_element_(is_of_element) {
         if (depth > most_steps) throw error(errc::statement_too_complex, "filter is nested too deeply");
     }
 
@@ -118,9 +154,12 @@ public:
             } else if (key == "$text") {
                 text(operand);
                 has_text = true;
+            } else if (key == "$expr") {
+                if (is_of_element_) refuse_nested_expr();
+                check_expression(operand);
             } else if (key.starts_with('$')) {
                 refuse("unknown operator " + std::string(key),
-                       "The members of a filter are paths, $and, $or, $nor and $text.");
+                       "The members of a filter are paths, $and, $or, $nor, $expr and $text.");
             } else {
                 check_path(key);
                 condition(operand);
@@ -130,11 +169,22 @@ public:
     }
 
     void element_condition(document_view given) const {
-        if (given.is_object()) has_operators(given) ? condition(given) : filter(given);
+        if (given.is_object()) has_operators(given) ? condition(given) : filter_checker(depth_, true).filter(given);
     }
 
 private:
-    filter_checker deeper() const { return filter_checker(depth_ + 1); }
+    filter_checker deeper() const { return filter_checker(depth_ + 1, is_of_element_); }
+
+    [[noreturn]] static void refuse_nested_expr() {
+        refuse("$expr cannot be applied to a path or an array element", "Make it a member of the filter.");
+    }
+
+    static void type(document_view given) {
+        if (!requested_type(given).empty()) return;
+        refuse("$type cannot test for " + excerpt(given),
+               "The types of JSON are \"number\", \"string\", \"bool\", \"object\", \"array\" and \"null\". An instant "
+               "is a string.");
+    }
 
     static void require(bool is_right, std::string_view word, char const* what) {
         if (!is_right) refuse(std::string(word) + " needs " + what);
@@ -179,28 +229,53 @@ private:
             require(!letters || (letters->is_string() && letters->as_string().find_first_not_of("imsx") == word.npos),
                     "$options", "a string of the letters i, m, s and x");
             has_pattern("", operand.as_string(), letters ? letters->as_string() : "");
+        } else if (word == "$type") {
+            require(!operand.is_array() || operand.size() > 0, word, "a type");
+            if (!operand.is_array()) return type(operand);
+            for (std::size_t i = 0; i < operand.size(); ++i) type(operand.element(i));
+        } else if (word == "$mod") {
+            require(operand.is_array() && operand.size() == 2 && operand.element(0).is_number() &&
+                        operand.element(1).is_number(),
+                    word, "an array of a divisor and a remainder");
+            arena digits;
+            require(whole_part(operand.element(0), digits) != numeric(), word, "a divisor whose whole part is not 0");
+        } else if (word == "$expr") {
+            refuse_nested_expr();
         } else if (word == "$text") {
             refuse("$text cannot be applied to a path",
                    "Make it a member of the filter. The text index decides which paths are searched.");
         } else if (word != "$ne" && !is_comparison(word)) {
             refuse("unknown operator " + std::string(word),
-                   "A path takes $eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists, $regex, $size, $all, $elemMatch "
-                   "and $not.");
+                   "A path takes $eq, $ne, $gt, $gte, $lt, $lte, $in, $nin, $exists, $type, $mod, $regex, $size, $all, "
+                   "$elemMatch and $not.");
         }
     }
 
     std::size_t depth_;
+    bool is_of_element_;  ///< The filter tests an array element, not a whole document.
 };
+
+/// Returns the one value that a condition requires, if there is one.
+maybe_value required_value(document_view condition) {
+    if (!has_operators(condition)) return condition;
+    if (maybe_value const value = condition.find("$eq")) return value;
+    for (std::string_view const word : {"$in", "$all"}) {
+        maybe_value const list = condition.find(word);
+        if (list && list->size() == 1 && !has_operators(list->element(0))) return list->element(0);
+    }
+    return std::nullopt;
+}
 
 void add_filter_equalities(std::string& document, document_view filter) {
     for (std::size_t i = 0; i < filter.size(); ++i) {
+        std::string_view const key = filter.key(i);
         document_view const operand = filter.member(i);
         check_cancelled();
-        if (filter.key(i) == "$and") {
+        if (key == "$and" || (key == "$or" && operand.size() == 1)) {
             for (std::size_t k = 0; k < operand.size(); ++k) add_filter_equalities(document, operand.element(k));
-        } else if (!is_connective(filter.key(i))) {
-            if (maybe_value const value = has_operators(operand) ? operand.find("$eq") : operand)
-                document = with_value_at(document_view(document), filter.key(i), value);
+        } else if (!key.starts_with('$')) {
+            if (maybe_value const value = required_value(operand))
+                document = with_value_at(document_view(document), key, value);
         }
     }
 }
@@ -226,16 +301,22 @@ bool matches(document_view document, document_view filter) {
     auto const has_one = [&](document_view filters, bool answer) {
         return any_element_of(filters, [&](document_view one) { return matches(document, one) == answer; });
     };
+    maybe_value expression;
     for (std::size_t i = 0; i < filter.size(); ++i) {
         std::string_view const key = filter.key(i);
         document_view const operand = filter.member(i);
+        if (key == "$expr") {
+            expression = operand;
+            continue;
+        }
         bool const is_met = key == "$and"   ? !has_one(operand, false)
                             : key == "$or"  ? has_one(operand, true)
                             : key == "$nor" ? !has_one(operand, true)
                                             : filter_subject(document, key).meets(operand);
         if (!is_met) return false;
     }
-    return true;
+    // It comes last, so that the other conditions can exclude the documents for which it would fail.
+    return !expression || is_truthy(evaluator(document).evaluate(*expression));
 }
 
 bool holds(document_view document, std::string_view path, std::string_view word, document_view operand) {

@@ -2,14 +2,19 @@
 #pragma once
 
 #include <phantomdb/base/per_thread.hpp>
-#include <phantomdb/functions/documents/change.hpp>
+#include <phantomdb/functions/documents/expression.hpp>
 #include <phantomdb/functions/documents/filter.hpp>
 #include <phantomdb/functions/documents/id.hpp>
 #include <phantomdb/functions/documents/implied_equalities.hpp>
 #include <phantomdb/functions/documents/json_schema.hpp>
+#include <phantomdb/functions/documents/positional.hpp>
 #include <phantomdb/functions/documents/projection.hpp>
 #include <phantomdb/functions/documents/search_text.hpp>
+#include <phantomdb/functions/documents/stages.hpp>
+#include <phantomdb/functions/documents/type_order.hpp>
+#include <phantomdb/functions/documents/update.hpp>
 #include <phantomdb/functions/documents/upsert_mismatch.hpp>
+#include <phantomdb/functions/documents/values.hpp>
 #include <phantomdb/functions/packed/registry.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/document_builder.hpp>
@@ -87,14 +92,49 @@ void emit_new_documents(exec::call_context&, exec::call_arguments const& in, exe
     }
 }
 
+/// The arguments are the document, the path, the path for the index or an empty string, and whether empty documents pass.
 void emit_unwound(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
     call const in{context, arguments};
-    maybe_value const list = value_at(json_at(in, 0), path_at(in, 1));
-    if (!list || list->is_null()) return;
-    for (std::size_t i = 0; i < (list->is_array() ? list->size() : 1); ++i) {
-        std::string const one = with_value_at(json_at(in, 0), in.bytes(1), list->is_array() ? list->element(i) : list);
-        if (!packed::emit_one(emit, datum{std::string_view(one)})) return;
+    unwind_options const options{path_at(in, 1), in.bytes(2).empty() ? "" : path_at(in, 2), in.integer(3) != 0};
+    unwind(json_at(in, 0), options, [&](std::string_view one) { return packed::emit_one(emit, datum{one}); });
+}
+
+/// The third argument chooses the side of the join. The local side begins with a NULL key, whose row carries the document.
+void emit_join_keys(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
+    call const in{context, arguments};
+    bool const is_local = in.integer(2) != 0;
+    if (is_local && !packed::emit_one(emit, nullable_datum{})) return;
+    for (document_view const key : (is_local ? local_join_keys : foreign_join_keys)(json_at(in, 0), path_at(in, 1))) {
+        if (!packed::emit_one(emit, datum{key.bytes()})) return;
     }
+}
+
+/// The arguments are the document, the change, and the members of `update_context`. The filter may be JSON null.
+std::string call_updated(call in) {
+    if (in.integer(4) == INT64_MIN || in.integer(4) == INT64_MAX) refuse("the time of an update must be finite");
+    document_view const change = checked_at<check_change>(in, 1);
+    update_context context{std::nullopt, checked_at<check_array_filters>(in, 3), in.integer(4), in.integer(5) != 0};
+    if (!json_at(in, 2).is_null()) context.filter = checked_at<check_collection_filter>(in, 2);
+    if (context.array_filters.size() > 0) check_array_filter_names(context.array_filters, change);
+    return updated(json_at(in, 0), change, context);
+}
+
+nullable_datum call_computed(call in) {
+    evaluator expressions(json_at(in, 0));
+    document_view const expression = checked_at<check_expression>(in, 1);
+    maybe_value const value = expressions.evaluate(expression);
+    if (!value) return {};
+    if (!expression.is_scalar()) check_depth(*value);
+    return datum{in.context.memory.copy(value->bytes())};
+}
+
+void keep_first_value(std::string&, std::string_view) {}
+void keep_last_value(std::string& so_far, std::string_view next) { so_far = next; }
+void keep_least_value(std::string& so_far, std::string_view next) {
+    if (precedes_in_type_order(document_view(next), document_view(so_far))) so_far = next;
+}
+void keep_greatest_value(std::string& so_far, std::string_view next) {
+    if (precedes_in_type_order(document_view(so_far), document_view(next))) so_far = next;
 }
 
 /// Returns an array of the values at the paths. A value that is reached in several ways appears once.
@@ -157,14 +197,40 @@ void add_statement_parts(registry& all) {
             [](call in) { return search_text(in.bytes(0)).query(in.integer(1) != 0); });
     all.add("phantom.projected", {jsonb, jsonb}, jsonb,
             [](call in) { return projected(json_at(in, 0), checked_at<check_projection>(in, 1)); });
-    all.add("phantom.computed", {jsonb, jsonb}, jsonb,
-            [](call in) { return null_if_empty(in, computed(json_at(in, 0), checked_at<check_formula>(in, 1))); });
+    all.add("phantom.updated", {jsonb, jsonb, jsonb, jsonb, type_id::timestamptz, type_id::boolean}, jsonb,
+            [](call in) { return call_updated(in); });
+    all.add_set("phantom.new_documents", {jsonb, type_id::boolean}, jsonb, emit_new_documents);
+}
+
+void add_aggregation_parts(registry& all) {
+    constexpr type_id jsonb = type_id::jsonb, text = type_id::text, boolean = type_id::boolean;
+    all.add("phantom.computed", {jsonb, jsonb}, jsonb, [](call in) { return call_computed(in); });
+    all.add("phantom.with_fields", {jsonb, jsonb}, jsonb,
+            [](call in) { return with_added_fields(json_at(in, 0), checked_at<check_added_fields>(in, 1)); });
+    all.add("phantom.with_field", {jsonb, text, jsonb}, jsonb, [](call in) {
+        check_depth(json_at(in, 2), check_path(in.bytes(1)));
+        return with_nested_field(json_at(in, 0), in.bytes(1), json_at(in, 2));
+    });
+    all.add<registry::nonstrict>("phantom.new_root", {jsonb}, jsonb, [](call in) {
+        if (!in.is_null(0) && json_at(in, 0).is_object()) return in.bytes(0);
+        refuse("the new root must be an object, not " + (in.is_null(0) ? "a missing value" : excerpt(json_at(in, 0))));
+    });
     all.add("phantom.if_number", {jsonb}, jsonb,
             [](call in) { return json_at(in, 0).is_number() ? in[0] : nullable_datum{}; });
-    all.add_set("phantom.new_documents", {jsonb, type_id::boolean}, jsonb, emit_new_documents);
-    all.add_set("phantom.unwound", {jsonb, text}, jsonb, emit_unwound);
-    all.add_aggregate<packed::folding<packed::keep_extreme<jsonb, false>>>("phantom.min", jsonb, jsonb);
-    all.add_aggregate<packed::folding<packed::keep_extreme<jsonb, true>>>("phantom.max", jsonb, jsonb);
+    // These two are volatile only to restrain the planner. It must compute the keys once for each document, and must not turn the
+    // subquery for the matches into a join, which would compare all pairs of documents.
+    all.add<function_signature::volatile_>("phantom.lookup_keys", {jsonb, text}, jsonb, [](call in) {
+        return encode_array(local_join_keys(json_at(in, 0), path_at(in, 1)));
+    });
+    all.add<registry::nonstrict | function_signature::volatile_>("phantom.found", {jsonb}, jsonb, [](call in) {
+        return in.is_null(0) ? encode_array({}) : std::string(in.bytes(0));
+    });
+    all.add_set("phantom.join_keys", {jsonb, text, boolean}, jsonb, emit_join_keys);
+    all.add_set("phantom.unwound", {jsonb, text, text, boolean}, jsonb, emit_unwound);
+    all.add_aggregate<packed::folding<keep_least_value>>("phantom.min", jsonb, jsonb);
+    all.add_aggregate<packed::folding<keep_greatest_value>>("phantom.max", jsonb, jsonb);
+    all.add_aggregate<packed::folding<keep_first_value>>("phantom.first", jsonb, jsonb);
+    all.add_aggregate<packed::folding<keep_last_value>>("phantom.last", jsonb, jsonb);
 }
 
 }  // namespace
@@ -174,4 +240,5 @@ void add_statement_parts(registry& all) {
 void phantomdb::packed::add_documents(registry& all) {
     documents::add_documented_functions(all);
     documents::add_statement_parts(all);
+    documents::add_aggregation_parts(all);
 }

@@ -1,17 +1,23 @@
-/// @file Defines what `fields`, `$project` and `$group` compute of one document.
+/// @file Defines projections, which reshape one document: the option `fields`, and the steps `$project` and `$addFields`.
+///
+/// A projection maps paths to actions. `{"a": {"b": 1}}` means the same as `{"a.b": 1}`, and a path applies to every element of the
+/// arrays on its way.
 #pragma once
 
 #include <phantomdb/functions/documents/path.hpp>
 
 namespace phantomdb::documents {
 
-/// A formula is `"$path"`, a constant, or an object or array of formulas. Throws 22023 for operators and wrong paths.
-void check_formula(document_view formula);
-/// Its value; empty where the path leads nowhere. A path through an array gives an array.
-std::string computed(document_view document, document_view formula);
-
-/// `fields` has 1, 0 or a formula for each path. Throws 22023 where it both keeps and drops, `_id` aside.
+/// `fields` has 1, 0, `$slice` or an expression for each path. Throws `invalid_parameter_value` if paths overlap, or if it both
+/// keeps and drops paths other than `_id`.
 void check_projection(document_view fields);
+/// Checks a projection, in which `$slice` must be the expression.
+void check_project_step(document_view fields);
 std::string projected(document_view document, document_view fields);
+
+/// `fields` has an expression for each path. Throws `invalid_parameter_value` if paths overlap.
+void check_added_fields(document_view fields);
+/// A missing value removes its field.
+std::string with_added_fields(document_view document, document_view fields);
 
 }  // namespace phantomdb::documents

@@ -6,6 +6,7 @@
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/document_request.hpp>
+#include <phantomdb/sql/documents/selection.hpp>
 
 #include <algorithm>
 
@@ -84,6 +85,13 @@ document_request request_for_collection(name_space const& names, std::string con
     return request;
 }
 
+/// As in MongoDB, `from` names a collection beside `local`, in its exact spelling. Failing that, it is read as a SQL name.
+document_request request_for_lookup(name_space const& names, document_request const& local, std::string_view from) {
+    std::string const& schema_name = local.table->schema_name;
+    if (!names.find(schema_name, from)) return request_for_collection(names, std::string(from));
+    return request_for_collection(names, quote_name(schema_name) + "." + quote_name(from));
+}
+
 bool carries_json(sql_type type) {
     return type.modifier < 0 && (type.id == type_id::jsonb || type.id == type_id::json || type.id == type_id::text ||
                                  type.id == type_id::varchar || type.id == type_id::unknown);
@@ -160,8 +168,14 @@ bound_rows binding::collection_rows(document_request request, std::vector<node> 
         std::size_t const place = i == 1 || request.what == document_request::verb::update ? i - 1 : i;
         node json = must_coerce(operands[i], {type_id::jsonb}, coercion::explicit_);
         // An argument is computed once, not for each document.
-        if (plan::is_volatile(q_.view(), json)) json = inline_expression("(SELECT arg1)", {json});
+        bool const is_volatile = plan::is_volatile(q_.view(), json);
+        if (is_volatile) json = inline_expression("(SELECT arg1)", {json});
         given.columns.push_back({names[place], {}, json});
+        // The step `$` of a change reads the filter a second time.
+        if (place == document_request::filter && request.what == document_request::verb::update) {
+            given.columns.push_back(
+                {"repeatable_filter", {}, is_volatile ? inline_expression("'null'::pg_catalog.jsonb", {}) : json});
+        }
         while (expr(json).kind == query::expression_kind::cast && carries_json(expr(argument(json, 0)).type))
             json = argument(json, 0);
         request.arguments[place].expression = json;
@@ -169,10 +183,13 @@ bound_rows binding::collection_rows(document_request request, std::vector<node> 
     request.inlines_constants = !context_.takes_literals;
     request.read_arguments(q_.view());
     request.text = request.translate(context_.parameter_values);
+    std::string const text = translate_for_binding(request, context_.parameter_values, [&](std::string_view from) {
+        return request_for_lookup(context_.names, request, from);
+    });
 
-    bool const wraps = runs_apart && !request.text.starts_with("WITH");
-    parsed_script const script = stored_scripts_.emplace_back(
-        parse(wraps ? "WITH changed AS (" + request.text + ") SELECT; TABLE changed" : request.text));
+    bool const wraps = runs_apart && !text.starts_with("WITH");
+    parsed_script const script =
+        stored_scripts_.emplace_back(parse(wraps ? "WITH changed AS (" + text + ") SELECT; TABLE changed" : text));
     std::size_t const first_use = made_.uses.size();
     stored_text const entered(*this, script.text());
     scope_entry frame(*this);

@@ -4,6 +4,7 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/functions/documents/change.hpp>
 #include <phantomdb/functions/documents/filter.hpp>
+#include <phantomdb/functions/documents/positional.hpp>
 #include <phantomdb/functions/documents/projection.hpp>
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/sql/documents/selection.hpp>
@@ -20,13 +21,13 @@ public:
     request_translation(document_request const& request, std::span<nullable_datum const> parameters)
         : request_(request), parameters_(parameters), rows_(request) {}
 
-    std::string run() {
+    std::string run(collection_finder const& find_collection) {
         if (request_.what == verb::insert) return insert("phantom.required(given.filter)") + " RETURNING c._id";
         if (parameters_.empty() && request_.depends_on_parameters()) {
             rows_.add_condition("false");
         } else if (request_.what == verb::aggregate) {
             require_known(document_request::filter, "the steps");
-            return translate_steps(request_, *argument(document_request::filter));
+            return translate_steps(request_, *argument(document_request::filter), find_collection);
         } else {
             read_arguments();
         }
@@ -66,7 +67,14 @@ private:
         if (request_.arguments[document_request::filter].from == source::computed)
             rows_.add_condition("phantom.matches(" + std::string(rows_.document()) +
                                 ", phantom.required(given.filter))");
-        if (auto const change = argument(document_request::change)) documents::check_change(change->value);
+        auto const change = argument(document_request::change);
+        if (change) documents::check_change(change->value);
+        read_options();
+        if (change) documents::check_array_filter_names(array_filters_, change->value);
+        change_reads_filter_ = !change || documents::has_matched_position(change->value);
+    }
+
+    void read_options() {
         require_known(document_request::options, "the options");
         auto const options = argument(document_request::options);
         if (!options || options->value.is_null()) return;
@@ -94,11 +102,16 @@ private:
         } else if (option.name == "upsert" && updates) {
             if (!option.value.is_boolean()) documents::refuse("upsert needs true or false");
             upserts_ = option.value.as_boolean();
+        } else if (option.name == "arrayFilters" && updates) {
+            documents::check_array_filters(option.value);
+            array_filters_ = option.value;
+            array_filters_sql_ = option.sql();
         } else {
-            documents::refuse("unknown option \"" + std::string(option.name) + "\"",
-                              std::string("The options are sort, limit, fields") + (finds     ? " and skip."
-                                                                                    : updates ? ", give and upsert."
-                                                                                              : " and give."));
+            documents::refuse(
+                "unknown option \"" + std::string(option.name) + "\"",
+                std::string("The options are sort, limit, fields") + (finds     ? " and skip."
+                                                                      : updates ? ", give, upsert and arrayFilters."
+                                                                                : " and give."));
         }
     }
 
@@ -116,11 +129,17 @@ private:
         return joining + ("(" + rows_.select(reads_old ? "c._id, c.doc" : "c._id")) + lock + ") o WHERE c._id = o._id";
     }
 
+    /// Returns an expression that applies the change to a document.
+    std::string changed(char const* document, bool inserts) const {
+        char const* const filter = change_reads_filter_ ? "phantom.required(given.repeatable_filter)" : "'null'";
+        return std::string("phantom.updated(") + document + ", phantom.required(given.change), " + filter + ", " +
+               array_filters_sql_ + ", pg_catalog.statement_timestamp(), " + (inserts ? "true)" : "false)");
+    }
+
     std::string update() const {
         bool const reads_old = give_ == "before";
-        return "UPDATE " + request_.table_name +
-               " c SET doc = phantom.without_id(phantom.changed(phantom.with_id(coalesce(c.doc, '{}'), c._id), "
-               "phantom.required(given.change)))" +
+        return "UPDATE " + request_.table_name + " c SET doc = phantom.without_id(" +
+               changed("phantom.with_id(coalesce(c.doc, '{}'), c._id)", false) + ")" +
                targets(" FROM ", " FOR NO KEY UPDATE", reads_old) +
                returning(reads_old       ? "o"
                          : give_.empty() ? ""
@@ -151,19 +170,30 @@ private:
             keys += (keys.empty() ? "(" : ", (") + (key.column < 0 ? key.expression : "_id") + ")";
         rows_.limit.clear();
         return "WITH updated AS (" + update() + "), inserted AS (" +
-               insert(
-                   "CASE WHEN NOT EXISTS (TABLE updated) THEN phantom.changed(phantom.equalities(given.filter), "
-                   "phantom.required(given.change)) END") +
+               insert("CASE WHEN NOT EXISTS (TABLE updated) THEN " + changed("phantom.equalities(given.filter)", true) +
+                      " END") +
                " ON CONFLICT (" + keys + ") DO UPDATE SET doc = phantom.refuse_upsert(" + quote_text(index.name) + ")" +
                returning(give_ == "after" ? "c" : "") +
                ", true AS inserted) SELECT; TABLE updated UNION ALL TABLE inserted";
+    }
+
+    static bool has_expression(document_view filter) {
+        for (std::string_view const connective : {"$and", "$or", "$nor"}) {
+            document_view const parts = filter.find(connective).value_or(document_view());
+            for (std::size_t i = 0; i < parts.size(); ++i) {
+                if (has_expression(parts.element(i))) return true;
+            }
+        }
+        return filter.find("$expr").has_value();
     }
 
     /// A unique index whose keys the filter fixes.
     schema::index_descriptor const& arbiter() {
         require_known(document_request::filter, "the filter of an upsert");
         schema::table_descriptor const& table = *request_.table;
-        std::string const equalities = documents::equalities_of(argument(document_request::filter)->value);
+        document_view const filter = argument(document_request::filter)->value;
+        if (has_expression(filter)) documents::refuse("$expr is not supported in the filter of an upsert");
+        std::string const equalities = documents::equalities_of(filter);
         auto const is_fixed = [&](schema::index_key const& key) {
             bool const is_id = key.column == table.find_column("_id");
             if (!is_id && schema::path_of(key).document != table.find_column("doc")) return false;
@@ -185,9 +215,10 @@ private:
     std::span<nullable_datum const> parameters_;
     document_selection rows_;
     std::array<std::string, 3> parsed_;
-    std::string fields_;
+    std::string fields_, array_filters_sql_ = "'null'";
+    document_view array_filters_;
     std::string_view give_;
-    bool upserts_ = false, wants_none_ = false;
+    bool upserts_ = false, wants_none_ = false, change_reads_filter_ = false;
 };
 
 }  // namespace
@@ -214,7 +245,13 @@ bool document_request::depends_on_parameters() const {
 }
 
 std::string document_request::translate(std::span<nullable_datum const> parameters) const {
-    return request_translation(*this, parameters).run();
+    return request_translation(*this, parameters).run({});
+}
+
+std::string translate_for_binding(document_request const& request, std::span<nullable_datum const> parameters,
+                                  collection_finder const& find_collection) {
+    if (request.what != document_request::verb::aggregate) return request.text;
+    return request_translation(request, parameters).run(find_collection);
 }
 
 }  // namespace phantomdb::sql

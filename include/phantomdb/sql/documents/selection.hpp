@@ -4,6 +4,7 @@
 #include <phantomdb/functions/documents/path.hpp>
 #include <phantomdb/sql/bind/document_request.hpp>
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -50,9 +51,22 @@ struct document_selection {
     /// A call of `phantom.as_id` or `phantom.as_ids`.
     std::string as_id(std::string const& json, bool is_list = false) const;
     std::string select(std::string_view columns) const;
+    /// Returns a query whose only column is the whole document, `doc`.
+    std::string select_documents() const { return select(std::string(document()) + " AS doc"); }
 };
 
-/// The SQL for the steps of `phantom.aggregate`.
-std::string translate_steps(document_request const& request, given_json const& steps);
+/// Returns a request for the collection that `$lookup` names in `from`, or throws.
+using collection_finder = std::function<document_request(std::string_view name)>;
+
+/// Returns the SQL for the steps of `phantom.aggregate`.
+///
+/// The best SQL for `$lookup` depends on the other collection, but the catalog is at hand only while a statement is bound. Without
+/// `find_collection`, the text has a stand-in for that collection. It then identifies the shape of the steps, but cannot be bound.
+std::string translate_steps(document_request const& request, given_json const& steps,
+                            collection_finder const& find_collection);
+
+/// Works like `document_request::translate`, and returns the text to bind.
+std::string translate_for_binding(document_request const& request, std::span<nullable_datum const> parameters,
+                                  collection_finder const& find_collection);
 
 }  // namespace phantomdb::sql

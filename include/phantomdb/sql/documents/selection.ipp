@@ -95,7 +95,8 @@ public:
         for (std::size_t i = 0; i < filter.value.size(); ++i) {
             given_json const part = filter[i];
             if (part.name == "$text") add_search(into, part);
-            else if (part.name.starts_with('$') && any_has_text(part.value)) add_connective(into, part);
+            else if (part.name.starts_with('$') && part.name != "$expr" && any_has_text(part.value))
+                add_connective(into, part);
             else continue;
             rest = documents::with_member(document_view(rest), part.name, std::nullopt);
             removals.append(" - ").append(quote_text(part.name));
@@ -217,7 +218,8 @@ void document_selection::set_skip(given_json const& count) {
 }
 
 std::string_view document_selection::document_for(document_view reader) const {
-    return reader.bytes().find("_id") == std::string_view::npos ? "c.doc" : document();
+    auto const mentions = [&](std::string_view text) { return reader.bytes().find(text) != std::string_view::npos; };
+    return mentions("_id") || mentions("$$") ? document() : "c.doc";
 }
 
 std::string document_selection::as_id(std::string const& json, bool is_list) const {
