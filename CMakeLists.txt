@@ -136,6 +136,10 @@ if(PHANTOMDB_TOOLS)
     endif()
 endif()
 
+if(PHANTOMDB_TOOLS AND CMAKE_SYSTEM_NAME STREQUAL "Linux")
+    include(c_api)
+endif()
+
 if(PHANTOMDB_INSTALL)
     include(install)
     if(PROJECT_IS_TOP_LEVEL)

@@ -1,5 +1,6 @@
-# `cmake --install`, in two components.
+# `cmake --install`, in three components.
 #     library   headers, the libraries that were built, and a package for find_package(phantomdb)
+#     c         phantomdb.h and the shared library libphantomdb
 #     server    phantomd, phantomsql and the systemd unit
 
 include(CMakePackageConfigHelpers)
@@ -39,6 +40,13 @@ write_basic_package_version_file("${PROJECT_BINARY_DIR}/phantomdb-config-version
 install(FILES "${PROJECT_BINARY_DIR}/phantomdb-config.cmake" "${PROJECT_BINARY_DIR}/phantomdb-config-version.cmake"
         cmake/dependencies.cmake cmake/FindPgQuery.cmake cmake/FindStemmer.cmake DESTINATION ${package_folder})
 install(FILES deploy/debian/copyright DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/libphantomdb-dev)
+
+if(TARGET phantomdb_c)
+    set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME c)
+    install(TARGETS phantomdb_c EXPORT phantomdb-c LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR})
+    install(EXPORT phantomdb-c NAMESPACE phantomdb:: DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/phantomdb-c FILE phantomdb-c-config.cmake)
+    install(FILES include/phantomdb.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
+endif()
 
 if(TARGET phantomd)
     set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME server)

@@ -1,7 +1,8 @@
-# `cpack`: a deb and a tgz of each component of install.cmake. tools/package builds and runs it.
+# `cpack`: a deb and a tgz of the components library and server of install.cmake. tools/package builds and runs it.
 
 set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_SOURCE_GENERATOR "")  # git archive knows better what is source
+set(CPACK_COMPONENTS_ALL library server)
 set(CPACK_VERBATIM_VARIABLES ON)
 set(CPACK_PACKAGE_NAME phantomdb)
 set(CPACK_PACKAGE_VENDOR PhantomDB)

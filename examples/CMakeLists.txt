@@ -1,10 +1,18 @@
 # Every examples/<name>.cpp is a program and a test: it must end with 0 and, where <name>.expected exists, print just that.
 # Where <name>.sql exists, phantomsql then runs it over the directory <name>.phantom that the program has made.
+# A file <name>.c is the same for the C API.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
+if(TARGET phantomdb_c)
+    enable_language(C)
+    file(GLOB c_sources CONFIGURE_DEPENDS *.c)
+    list(APPEND sources ${c_sources})
+endif()
 foreach(source IN LISTS sources)
     cmake_path(GET source STEM name)
     set(library phantomdb)
-    if(name STREQUAL "break_your_program")
+    if(source MATCHES "\\.c$")
+        set(library phantomdb_c)
+    elseif(name STREQUAL "break_your_program")
         set(library phantomdb_testing)
     elseif(name STREQUAL "http_service" AND TARGET phantomdb_client)
         set(library phantomdb_client)
