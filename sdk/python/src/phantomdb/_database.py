@@ -1,4 +1,4 @@
-"""`connect`, and what it gives."""
+"""`Database` and `AsyncDatabase`, which `connect` and `connect_async` return."""
 
 from __future__ import annotations
 
@@ -7,14 +7,16 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
-from psycopg import AsyncConnection, Connection, pq
-from psycopg.conninfo import conninfo_to_dict
+from psycopg import AsyncConnection, Connection
+from psycopg.abc import Params, Query
 from psycopg.rows import class_row
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
-from . import _retry
+from . import _retry, _statements
 from ._backends import AsyncPoolBackend, PoolBackend
+from ._result import Result
 from ._retry import DEADLINE, Isolation, Outcome, Run, T
+from ._site import Server, Site
 
 _NODES = "select node as id, role, clients as address, reachable, lag from phantom.cluster order by node"
 
@@ -53,12 +55,58 @@ def _health(nodes: list[Node], error: Exception | None, figures: dict[str, int],
     return Health(nodes, figures["pool_size"], figures["pool_available"], (time.monotonic() - started) * 1000, error)
 
 
-class Database:
-    """A pool of connections to whichever node leads. Threads may share it; `with` closes it."""
+class _Located:
+    """What the blocking and the async database have in common."""
 
-    def __init__(self, pool: ConnectionPool[Connection[Any]]) -> None:
+    _site: Site
+
+    @property
+    def url(self) -> str:
+        """The address for other clients of libpq. An embedded database has a socket that only this user can reach."""
+        return self._site.url
+
+    def serve(self, address: str = "127.0.0.1:0", *, console: str | None = None) -> Server:
+        """Lets psql and other clients connect at `address`, and browsers at `console`. Port 0 is any free port.
+
+        A database on a server is already served, so the result then has that server's URL.
+        """
+        return self._site.serve(address, console)
+
+
+class Database(_Located):
+    """An embedded database, or a pool of connections to a cluster's leader. Threads may share it; `with` closes it."""
+
+    def __init__(self, pool: ConnectionPool[Connection[Any]], site: Site | None = None) -> None:
         self.pool = pool
         self._backend = PoolBackend(pool)
+        self._site = site or Site.of_pool(pool)
+
+    def execute(
+        self,
+        sql: Query,
+        params: Params | None = None,
+        *,
+        deadline: float = DEADLINE,
+        isolation: Isolation | None = None,
+        read_only: bool = False,
+    ) -> Result:
+        """Runs SQL in a transaction of its own, with the retries and errors of `transact`.
+
+        Without `params`, `sql` may have several statements, and the result is that of the last.
+        """
+        return _statements.execute(self._backend, sql, params, Run(deadline, isolation, read_only))
+
+    def query(
+        self,
+        sql: Query,
+        params: Params | None = None,
+        *,
+        deadline: float = DEADLINE,
+        isolation: Isolation | None = None,
+        read_only: bool = False,
+    ) -> list[Any]:
+        """Runs SQL as `execute` does, and returns the rows."""
+        return self.execute(sql, params, deadline=deadline, isolation=isolation, read_only=read_only).fetchall()
 
     def transact(
         self,
@@ -93,7 +141,11 @@ class Database:
         return _health(nodes, None, self.pool.get_stats(), started)
 
     def close(self) -> None:
-        self.pool.close()
+        """Closes the pool. An embedded database also ends its running statements, and releases its directory."""
+        try:
+            self.pool.close()
+        finally:
+            self._site.close()
 
     def __enter__(self) -> Database:
         return self
@@ -102,12 +154,37 @@ class Database:
         self.close()
 
 
-class AsyncDatabase:
+class AsyncDatabase(_Located):
     """`Database` for asyncio. The tasks of one event loop may share it."""
 
-    def __init__(self, pool: AsyncConnectionPool[AsyncConnection[Any]]) -> None:
+    def __init__(self, pool: AsyncConnectionPool[AsyncConnection[Any]], site: Site | None = None) -> None:
         self.pool = pool
         self._backend = AsyncPoolBackend(pool)
+        self._site = site or Site.of_pool(pool)
+
+    async def execute(
+        self,
+        sql: Query,
+        params: Params | None = None,
+        *,
+        deadline: float = DEADLINE,
+        isolation: Isolation | None = None,
+        read_only: bool = False,
+    ) -> Result:
+        """As `Database.execute`. The result has all rows, so its methods are not awaited."""
+        return await _statements.execute_async(self._backend, sql, params, Run(deadline, isolation, read_only))
+
+    async def query(
+        self,
+        sql: Query,
+        params: Params | None = None,
+        *,
+        deadline: float = DEADLINE,
+        isolation: Isolation | None = None,
+        read_only: bool = False,
+    ) -> list[Any]:
+        """As `Database.query`."""
+        return (await self.execute(sql, params, deadline=deadline, isolation=isolation, read_only=read_only)).fetchall()
 
     async def transact(
         self,
@@ -138,48 +215,13 @@ class AsyncDatabase:
         return _health(nodes, None, self.pool.get_stats(), started)
 
     async def close(self) -> None:
-        await self.pool.close()
+        try:
+            await self.pool.close()
+        finally:
+            await self._site.close_async()
 
     async def __aenter__(self) -> AsyncDatabase:
         return self
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
-
-
-def connection_defaults() -> dict[str, Any]:
-    """Parameters of libpq that find the leader."""
-    shuffle = {"load_balance_hosts": "random"} if pq.version() >= 160000 else {}
-    return {"target_session_attrs": "read-write", "connect_timeout": 5, **shuffle}
-
-
-def _pool_options(url: str, options: dict[str, Any], check: Callable[..., object]) -> dict[str, Any]:
-    return {
-        "min_size": 1,
-        "max_size": max(10, options.get("min_size", 1)),
-        # The pool doubles its pauses without bound, and would find a new leader minutes late. A check starts it anew.
-        "reconnect_timeout": 0.5,
-        "reconnect_failed": check,
-        **options,
-        "kwargs": {"autocommit": True, **connection_defaults(), **conninfo_to_dict(url), **options.get("kwargs", {})},
-    }
-
-
-def connect(url: str = "", **options: Any) -> Database:
-    """Opens a pool on `postgresql://user@host1,host2,host3/database`. `options` are those of `ConnectionPool`.
-
-    Raises psycopg's error if no host takes a connection: the pool itself would only log a wrong password.
-    """
-    options = _pool_options(url, options, ConnectionPool.check)
-    options.get("connection_class", Connection).connect(**options["kwargs"]).close()
-    return Database(ConnectionPool(open=True, **options))
-
-
-async def connect_async(url: str = "", **options: Any) -> AsyncDatabase:
-    """`connect` for asyncio. `options` are those of `AsyncConnectionPool`."""
-    options = _pool_options(url, options, AsyncConnectionPool.check)
-    probe = await options.get("connection_class", AsyncConnection).connect(**options["kwargs"])
-    await probe.close()
-    database = AsyncDatabase(AsyncConnectionPool(open=False, **options))
-    await database.pool.open()
-    return database

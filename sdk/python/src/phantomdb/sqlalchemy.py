@@ -1,23 +1,42 @@
-"""`transact` for SQLAlchemy's sessions, on `postgresql+psycopg://`."""
+"""Engines on any location, and `transact` for SQLAlchemy's sessions, on `postgresql+psycopg://`."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
 import psycopg
+import sqlalchemy
 from sqlalchemy import Engine, event
 from sqlalchemy.engine import ExceptionContext
 from sqlalchemy.orm import Session
 
 from . import _retry
 from ._backends import open_transaction, require_finished
-from ._database import connection_defaults
+from ._database import AsyncDatabase, Database
 from ._errors import TransactionEnded
+from ._location import Location
+from ._pool import connection_defaults
 from ._retry import ASK, DEADLINE, Isolation, Outcome, Run, T
+from ._site import Site
 
-__all__ = ["follow", "transact"]
+__all__ = ["create_engine", "follow", "transact"]
 
 _IS_QUESTION = "phantomdb.is_question"
+
+
+def create_engine(location: Location | Database | AsyncDatabase, **options: Any) -> Engine:
+    """Returns an engine on a directory, `":memory:"`, a server's URL, or a database that is already open.
+
+    `options` are those of SQLAlchemy's `create_engine`. A directory stays open as long as the engine is referenced.
+    """
+    site = location._site if isinstance(location, Database | AsyncDatabase) else Site.open(location)
+    engine = sqlalchemy.create_engine("postgresql+psycopg://", **options)
+
+    @event.listens_for(engine, "do_connect")
+    def locate(_dialect: object, _record: object, _arguments: object, parameters: dict[str, Any]) -> None:
+        parameters.update(site.parameters | parameters)
+
+    return follow(engine)
 
 
 def follow(engine: Engine) -> Engine:

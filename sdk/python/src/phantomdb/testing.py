@@ -27,7 +27,8 @@ from typing import Any, Literal
 
 import psycopg
 
-from ._database import Database, connect
+from ._connect import connect
+from ._database import Database
 from ._errors import kind
 
 __all__ = ["Failure", "Fault", "Server", "World", "for_seeds"]

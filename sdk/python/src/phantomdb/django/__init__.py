@@ -1,14 +1,14 @@
-"""`transact` for Django, on `django.db.backends.postgresql` with psycopg 3."""
+"""`transact` for Django, on the backend `phantomdb.django`, or on `django.db.backends.postgresql` with psycopg 3."""
 
 from collections.abc import Callable
 from typing import Any
 
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
 
-from . import _retry
-from ._backends import open_transaction, require_finished
-from ._errors import TransactionEnded
-from ._retry import ASK, DEADLINE, Isolation, Outcome, Run, T, guard_repeat
+from .. import _retry
+from .._backends import open_transaction, require_finished
+from .._errors import TransactionEnded
+from .._retry import ASK, DEADLINE, Isolation, Outcome, Run, T, guard_repeat
 
 __all__ = ["transact"]
 

@@ -1,0 +1,77 @@
+"""`Site`: where a database is, so that all other code treats an embedded one and a server alike."""
+
+from __future__ import annotations
+
+import asyncio
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote
+
+from psycopg.conninfo import conninfo_to_dict, make_conninfo
+from psycopg_pool import AsyncConnectionPool, ConnectionPool
+
+from ._embedded import Embedded
+from ._location import Location, server_address
+
+if TYPE_CHECKING:
+    from ._native import Listener
+
+
+@dataclass
+class Server:
+    """What `serve` returns. It runs until it or its database is closed; `with` closes it."""
+
+    url: str
+    console_url: str | None = None
+    _listener: Listener | None = field(default=None, repr=False)
+
+    def close(self) -> None:
+        if self._listener is not None:
+            self._listener.close()
+
+    def __enter__(self) -> Server:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+@dataclass
+class Site:
+    """`parameters` are those of libpq. An embedded database stays open as long as its site is referenced."""
+
+    url: str
+    parameters: dict[str, Any]
+    embedded: Embedded | None = None
+
+    @staticmethod
+    def open(location: Location, dbname: str | None = None) -> Site:
+        """`dbname` selects a database of a directory. A server's address names its own."""
+        if (address := server_address(location)) is not None:
+            return Site(address, conninfo_to_dict(address))
+        embedded = Embedded(location, dbname or "postgres")
+        return Site(embedded.url, embedded.parameters, embedded)
+
+    @staticmethod
+    def of_pool(pool: ConnectionPool[Any] | AsyncConnectionPool[Any]) -> Site:
+        """Describes a pool that the program has created itself."""
+        known = {"host", "hostaddr", "port", "user", "password", "dbname"}
+        given = pool.kwargs if isinstance(pool.kwargs, dict) else {}
+        address = pool.conninfo if isinstance(pool.conninfo, str) else ""
+        return Site.open(make_conninfo(address, **{name: given[name] for name in known & given.keys()}))
+
+    def serve(self, address: str, console: str | None) -> Server:
+        if self.embedded is None:
+            return Server(self.url)
+        listener = self.embedded.serve(address, console)
+        host = address if address.endswith("]") or ":" not in address else address.rpartition(":")[0]
+        url = f"postgresql://postgres@{host}:{listener.port()}/{quote(self.embedded.dbname, safe='')}"
+        return Server(url, listener.console(), listener)
+
+    def close(self) -> None:
+        if self.embedded is not None:
+            self.embedded.close()
+
+    async def close_async(self) -> None:
+        if self.embedded is not None:
+            await asyncio.to_thread(self.embedded.close)
