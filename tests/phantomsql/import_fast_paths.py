@@ -126,7 +126,7 @@ class FastPaths(ImportTest):
             if CHANCE.random() < 0.5:
                 at = CHANCE.randrange(1, len(content))
                 content = content[:at] + pick(("", *'"\\,:]}0-.e\n')) + content[at + pick((0, 1)):]
-            files.append(content)
+            files.append(pick(("", " ", "\r\n")) + content + pick(("", "\n")))
         results = self.load_each([(content, "") for content in files], "select row_to_json(t) from (select *", ") t")
         for content, (loaded, told) in zip(files, results, strict=True):
             try:
@@ -137,7 +137,8 @@ class FastPaths(ImportTest):
                     self.assertIn("is not valid JSON", told, content)
                 continue
             if all(list(row) == ["v", "s"] for row in expected) and "overflows" not in told:
-                self.assertEqual([json.loads(row[0]) for row in self.fields(loaded)[1:]], expected, told)
+                # jsonb writes all digits of 1e5000, which Python reads only as a float.
+                self.assertEqual([json.loads(row[0], parse_int=float) for row in self.fields(loaded)[1:]], expected, told)
 
 
 if __name__ == "__main__":

@@ -57,6 +57,7 @@ VALUES = [
     ('="01234"', "zip", "formulas=keep", "text", None, ""),
     ('="a"&"b"|=1+2', "v", "", "text", None, ""),
     ("30|89|040", "v", "", "text", None, 'so that "040" in line 4 keeps its leading zero'),
+    ("30|f", "v", "", "text", None, '"f" in line 3 is no number like the others'),
     ("30|89|4x", "v", "", "text", None, '"4x" in line 4 is no number like the others'),
 ]
 
@@ -93,6 +94,8 @@ TABLES: list[tuple[str, str, str, list[dict[str, object]]]] = [
     (GEO, "flatten=at", "features", [{"id": 1, "properties": {"name": "Rome", "size": {"km2": 5}}, "at_x": [1]}, {"id": 2, "properties": None, "at_x": None}]),
     ('[{"a": {"b": 1}, "e": {}}, {"a": 2}]', "flatten=yes", "", [{"a": None, "a_b": 1, "e": {}}, {"a": 2, "a_b": None, "e": None}]),
     (WRAPPED, "", "rows=data.items loads", [json.loads(WRAPPED)]),
+    ('\n [ {"a": 1} ] ', "", "", [{"a": 1}]),
+    ('\n {"a": 1}', "rows=*", "", [{"key": "a", "value": 1}]),
     (WRAPPED, "rows=data.items", "", [{"a": 1}, {"a": 2}]),
     (KEYED, "", "rows=* loads", [json.loads(KEYED)]),
     (KEYED, "rows=*", '"key_2"', [{"key": "ada", "age": 36, "key_2": None}, {"key": "bob", "age": 7, "key_2": "k"}]),
@@ -103,7 +106,10 @@ TABLES: list[tuple[str, str, str, list[dict[str, object]]]] = [
 REFUSED: list[tuple[str | bytes, str, str]] = [
     ('n,v\na,"6,718"\n', "", "can be read in more than one way"),
     ('n,v\na,"6,718"\nb,1.234\nc,8\n', "", "can be read in more than one way"),
-    ("id,price\n1,2,50\n2,3,75\n", "", "row_names=yes"),
+    ("item,price\n1,2,50\n2,3,75\n", "", "row_names=yes"),
+    ("id,name\n1,Ann,x\n2,Bo,y\n", "", "row_names=yes"),
+    ("Report\na,1\nb,2\n", "", "skip=N"),
+    ("x;y, z\na;u;1\nb;v;2\n", "", "line 2 has 3 fields"),
     ("name,age\nSmith, J,21\nDoe, A,30\n", "", "needs quotes"),
     ('"x","y"\n"a",1,2\n', "row_names=no", "line 2 has 3 fields"),
     ("a,b\n1,Erdoğan\n".encode("cp1254"), "", 'encoding=windows-1254 gives "Erdoğan"'),

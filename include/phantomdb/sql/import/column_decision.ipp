@@ -114,10 +114,11 @@ void column_profile::explain_misfits(note_list& notes) const {
                         " keeps a separate accent or a special space, so typed text may not equal it");
     if (missing_.text == "NULL" || missing_.text == "\\N")
         notes.push_back(subject() + ": " + missing_.words() + " stays text; null=" + missing_.text + " makes it NULL");
-    auto const best = std::max_element(candidates_.begin(), candidates_.end(),
+    bool const skips_truth = type_.empty() && !evidence_.shows_truth_values(name_) && !candidates_.empty() &&
+                             candidates_[0].reading == value_reading::truth;
+    auto const best = std::max_element(candidates_.begin() + (skips_truth ? 1 : 0), candidates_.end(),
                                        [](candidate const& a, candidate const& b) { return a.fits < b.fits; });
     if (best == candidates_.end()) return;
-    if (type_.empty() && best->reading == value_reading::truth && !evidence_.shows_truth_values(name_)) return;
     if (best->misfits.count == 0) {
         if (best->fits == 0 || !reads_numbers(best->reading)) return;
         notes.push_back(subject() + " stays text: " +

@@ -181,7 +181,12 @@ bool has_row_names(row_sample rows, csv_reader reader) {
     if (std::ranges::none_of(body, [&](file_row const& row) { return used_width(row) == width; })) return false;
     if (std::ranges::all_of(rows, [&](file_row const& row) { return begins_with_quote(row, reader); })) return true;
 
-    // Without quotes, each row may instead have a value that holds the separator.
+    // Without quotes, the first row may instead be a title, or a header that has lost a separator or its last name.
+    if (body.size() < 2 || width == 2 || plain_name(rows[0].fields[0].text) == "id") return false;
+    for (file_field const& name : rows[0].fields) {
+        if (name.text.find_first_of(",;\t") != std::string_view::npos) return false;
+    }
+    // Or each row may have a value that holds the separator.
     std::vector<sample_row> aligned(rows.begin(), rows.end());
     aligned[0].fields.emplace(aligned[0].fields.begin());
     if (odds_of_header(aligned) != header_odds::certain) return false;

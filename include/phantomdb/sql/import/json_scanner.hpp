@@ -31,7 +31,7 @@ public:
     /// Returns the line of the position. The cost grows with the distance from the previous call.
     std::size_t line();
 
-    /// Enters the array or object that `peek` has shown. Returns false, and leaves it, if it is empty.
+    /// Enters the array or object that comes next. Returns false, and leaves it, if it is empty.
     bool enter();
     /// Goes on behind an item of the array or object that `closer` ends. Returns false, and leaves it, after the last.
     bool next_item(char closer);

@@ -99,7 +99,8 @@ std::size_t json_scanner::line() {
 
 bool json_scanner::enter() {
     if (++depth_ > most_json_depth) refuse("the nesting is too deep");
-    char const closer = *at_++ == '[' ? ']' : '}';
+    char const closer = peek() == '[' ? ']' : '}';
+    if (at_ != end_) ++at_;
     return peek() != closer || next_item(closer);
 }
 

@@ -30,7 +30,7 @@ constexpr language_spelling western_spellings[] = {
     {"äöüßé", "^ß|[äöü]{2}|ß{2}"},  // German
     {"àâæçéèêëîïôœùûüÿ",            // French
      "è[aeiouéè]|è$|[aé]è|^è[^rs]|ê[aeiouê]|ê$|ç([^aou]|$)|(?<!o)ù|ù.|(?<![aeoué])[ëï]|à.|æ$|iæ|"
-     "â[aeiouâ]|^û|û[aeiou]|î[aiou]|œ[^uidns]|[^cnmvsbfh]œ|ÿ[^s]"},
+     "â[aeiouâ]|^û|û[^clmnrt]|ûcs|î[^clmnt]|œ[^uidns]|[^cnmvsbfh]œ|ÿ[^s]"},
     {"áéíóúüñç", "[áéíóú].*[áéíóú]|ñ([^aeiouáéíóú]|$)|ç([^aouáóú]|$)"},                                 // Spanish
     {"áâãàçéêíóôõúü", "õ(?!e)|ã[^oeis]|ç([^aouãõáâéóôú]|$)|ê[aiou]|à[^sq]|.à|[áéíóúâêô].*[áéíóúâêô]"},  // Portuguese
     {"àèéìòóù", "[àèéìòóù].|[aeo][èò]|iè|[^a-z].*[^a-z]"},                                              // Italian
@@ -83,7 +83,7 @@ constexpr char const* misplaced_characters =
     "[^\\p{L}\\x20-\\x7e€£¥¢°§©®™«»“”„‚‘’´–—…·•±×÷²³¹½¼¾¿¡‰\\u00a0\\u00ad]|"  // Other signs are rare in tables.
     "\\p{L}[^\\p{L}\\x20-\\x7e’´–—·…°®™\\u00a0\\u00ad]+\\p{L}|"               // A sign splits a word.
     "\\p{L}{3}—n$|\\p{L}[aeiou]–[ao]s?$|"                                     // Mac Roman has ó and ñ there.
-    "[£¥¢§©³¹¼½¾±]\\p{L}{2}|\\p{L}{3}[£¥¢§³¹¼½¾±¿¡]|"                         // A sign is joined to a word.
+    "[£¥¢§©®³¹¼½¾±]\\p{L}{2}|\\p{L}{3}[£¥¢§³¹¼½¾±¿¡‚]|"                       // A sign is joined to a word.
     "\\p{Ll}[\\p{Lu}--\\p{ASCII}]|\\p{L}[\\p{Lu}--\\p{ASCII}]\\p{Ll}|"        // A capital stands amid a word.
     "[\\p{Ll}--\\p{ASCII}]\\p{Lu}{2}|^[\\p{Ll}--\\p{ASCII}--[µ]]\\p{Lu}|\\p{Lu}{2}[\\p{Ll}--\\p{ASCII}--[ßºª]]";
 
