@@ -223,3 +223,52 @@ test("a node answers before its cluster is there, and hands over before it stops
   await eventually(async () => /nobody leads/.test((await request(`${url}ready`)).text));
   await answers(request(`${url}metrics`), 200, /^phantomdb_cluster_has_leader 0$/m);
 });
+
+test("a query runs on all nodes with the caller's privileges, and names the nodes that do not answer", async () => {
+  /** Returns each node's rows or SQLSTATE. @param {Client} client @param {string} sql */
+  async function onNodes(client, sql, more = {}) {
+    const { text } = await client.post("nodes", { sql, ...more });
+    const lines = text
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line));
+    return lines
+      .flatMap((line) => ("node" in line ? [`${line.node}:`] : (line.error?.sqlstate ?? line.rows?.flat() ?? [])))
+      .join(" ");
+  }
+  assert.equal(await onNodes(admin, "select $1::int", { parameters: [7] }), "null: 7");
+  await answers(server.post("nodes", { sql: "select 1" }), 401);
+
+  const options = await clusterOptions();
+  const nodes = await Promise.all(options.map((each) => new Phantomd(each).ready()));
+  const leader = await leaderOf(nodes);
+  const owner = await leader.login();
+  await owner.run(
+    "create role clerk login connection limit 1; create table pay (n int); insert into pay values (5); grant select on pay to clerk",
+  );
+  const clerk = await leader.login("clerk");
+  const everywhere = (/** @type {string} */ answer) => `1: ${answer} 2: ${answer} 3: ${answer}`;
+  assert.equal(await onNodes(clerk, "select node from phantom.cluster where self"), "1: 1 2: 2 3: 3");
+  assert.equal(await onNodes(clerk, "select current_user, n from public.pay", { node: 2 }), "2: clerk 5");
+  await owner.run("revoke select on pay from clerk");
+  assert.equal(await onNodes(clerk, "select n from public.pay"), everywhere("42501"));
+  assert.equal(await onNodes(clerk, "select * from phantom.log"), everywhere("42501"));
+  assert.equal(await onNodes(owner, "insert into public.pay values (6) returning n"), everywhere("25006"));
+  assert.equal(await onNodes(owner, "alter system set work_mem = '1MB'"), everywhere("0A000"));
+  assert.equal(await onNodes(owner, "select 1; select 2"), everywhere("42601"));
+  assert.equal(await onNodes(owner, "select repeat('x', 1 << 20) from generate_series(1, 17)", { node: 1 }), "1: 54000");
+  assert.equal((await onNodes(owner, "select repeat('x', 1 << 20) from generate_series(1, 2)")).length >> 20, 6);
+  await answers(owner.post("nodes", { sql: "select 1", node: 9 }), 400, /node 9 is not a member/);
+
+  const [busy, frozen] = nodes.filter((node) => node !== leader);
+  assert(busy && frozen);
+  const [busyNumber, frozenNumber] = [nodes.indexOf(busy) + 1, nodes.indexOf(frozen) + 1];
+  const sleeping = onNodes(owner, "select pg_sleep(600)", { node: busyNumber });
+  const watcher = await busy.login();
+  await eventually(() => watcher.run("select 1 from pg_stat_activity where wait_event = 'PgSleep'"));
+  assert.equal(await busy.stop(), 0);
+  assert.match(await sleeping, /57P0[13]/);
+  frozen.process.kill("SIGSTOP");
+  const expected = [1, 2, 3].map((node) => `${node}: ${node === busyNumber || node === frozenNumber ? "57P03" : "1"}`);
+  assert.equal(await onNodes(clerk, "select 1"), expected.join(" "));
+});

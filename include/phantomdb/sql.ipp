@@ -117,6 +117,7 @@
 #include <phantomdb/server/http/channel.ipp>
 #include <phantomdb/server/http/console_files.ipp>
 #include <phantomdb/server/http/logins.ipp>
+#include <phantomdb/server/http/node_queries.ipp>
 #include <phantomdb/server/http/port.ipp>
 #include <phantomdb/server/http/probes.ipp>
 #include <phantomdb/server/http/service.ipp>
@@ -390,6 +391,7 @@
 #include <phantomdb/sql/shards/balancer.ipp>
 #include <phantomdb/sql/shards/cluster_goals.ipp>
 #include <phantomdb/sql/shards/commands.ipp>
+#include <phantomdb/sql/shards/node_questions.ipp>
 #include <phantomdb/sql/shards/table_places.ipp>
 #include <phantomdb/sql/spread/holder.ipp>
 #include <phantomdb/sql/statistics/assumed_prefix.ipp>

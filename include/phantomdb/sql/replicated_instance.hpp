@@ -12,6 +12,7 @@
 #include <phantomdb/sql/leader_duties.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
+#include <phantomdb/sql/shards/node_questions.hpp>
 #include <phantomdb/sql/spread/holder.hpp>
 
 #include <algorithm>
@@ -45,6 +46,7 @@ public:
     ~replicated_instance() override { stop(); }  // also where opening fails half-way
 
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
+    node_questions& questions() { return questions_; }
     /// From now on transactions of other nodes are served, and shards are balanced.
     void take_calls() {
         calls_.serve();
@@ -145,6 +147,7 @@ private:
     std::string answer_question(std::string_view question, exec::sql_view const& view, cluster::shard_map const&,
                                 mvcc::interrupt const& cancel) {
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
+        if (node_questions::recognizes(question)) return questions_.answer(question, cancel);
         return answer_fragment(shard_, question, view, cancel);
     }
 
@@ -152,6 +155,7 @@ private:
     mvcc::local_shard& shard_;
     cluster::replica& replica_;
     leader_duties duties_;
+    node_questions questions_;
     cluster::call_host calls_;
     std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;

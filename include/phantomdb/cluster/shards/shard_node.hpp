@@ -120,7 +120,20 @@ public:
 
     std::shared_ptr<shard_map const> map() const { return local_.map(); }
     /// How often this node has asked others for rows.
-    std::uint64_t calls() const { return caller_->calls(); }
+    std::uint64_t calls() const {
+        std::lock_guard const hold(mutex_);
+        return caller_->calls() - node_questions_;
+    }
+    /// Sends a question that is about no shard. The node answers from its newest state, once it has applied as much as
+    /// this one.
+    pending_call ask_node(raft::node_id node, std::string question, milliseconds patience) {
+        shard_request request{request_kind::question, ~storage::lsn_type{0}, server_.applied()};
+        request.question = std::move(question);
+        std::lock_guard const hold(mutex_);
+        pending_call call = caller_->call({node}, 0, request, patience);
+        ++node_questions_;
+        return call;
+    }
     /// The last one of each node, this one too. This one has none while its map is empty.
     std::map<raft::node_id, heard_report> reports() const {
         std::lock_guard const hold(mutex_);
@@ -270,6 +283,7 @@ private:
     std::map<raft::node_id, unsigned> members_;
     std::map<raft::node_id, last_report> heard_;
     std::pair<raft::log_index, milliseconds> refused_image_{};
+    std::uint64_t node_questions_ = 0;
 };
 
 }  // namespace phantomdb::cluster

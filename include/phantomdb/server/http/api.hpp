@@ -10,10 +10,13 @@
 
 namespace phantomdb::server::http {
 
+class node_queries;
+
 /// A request that has passed the checks of Host, Origin, TLS and media type.
 struct api_call {
     server_context& context;
     logins& sessions;
+    node_queries& nodes;
     channel& talk;
     request const& head;
     peer_address const& peer;
@@ -23,6 +26,7 @@ struct api_call {
 void serve_login(api_call const& call);
 void serve_logout(api_call const& call);
 void serve_query(api_call const& call);
+void serve_nodes(api_call const& call);
 void serve_cancel(api_call const& call);
 void serve_complete(api_call const& call);
 void serve_import(api_call const& call);

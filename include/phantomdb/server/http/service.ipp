@@ -8,6 +8,7 @@
 #include <phantomdb/server/http/api.hpp>
 #include <phantomdb/server/http/console_files.hpp>
 #include <phantomdb/server/http/json.hpp>
+#include <phantomdb/server/http/node_queries.hpp>
 #include <phantomdb/server/http/port.hpp>
 #include <phantomdb/server/http/probes.hpp>
 #include <phantomdb/server/http/service.hpp>
@@ -30,6 +31,7 @@ constexpr api_route api_routes[] = {
     {"/api/login", serve_login},       {"/api/logout", serve_logout},
     {"/api/query", serve_query},       {"/api/cancel", serve_cancel},
     {"/api/complete", serve_complete}, {"/api/import", serve_import, "application/octet-stream"},
+    {"/api/nodes", serve_nodes},
 };
 
 status status_of(error const& failure) {
@@ -63,7 +65,8 @@ struct service::state {
     std::string console_host, console_url, metrics_url;
     std::mutex obstacle_mutex;
     std::string obstacle = "starting";
-    std::optional<logins> sessions;  ///< made before `context` is set
+    std::optional<logins> sessions;     ///< made before `context` is set
+    std::optional<node_queries> nodes;  ///< made before `context` is set
     std::atomic<server_context*> context{nullptr};
     std::optional<port> console, metrics;
 
@@ -199,7 +202,7 @@ struct service::state {
         if (!is_api) return serve_console_file(talk, head);
         if (head.media_type != route->media_type)
             throw refusal(status::unsupported_media_type, "send Content-Type: " + std::string(route->media_type));
-        route->serve({open_database(), *sessions, talk, head, peer});
+        route->serve({open_database(), *sessions, *nodes, talk, head, peer});
     }
 };
 
@@ -226,6 +229,7 @@ service::attachment::attachment(service& web, server_context& context) : web_(we
     }
     context.console = {self.console_url, names_loopback(self.console_host)};
     self.sessions.emplace(context);
+    self.nodes.emplace(context.store);
     self.context = &context;
 }
 
@@ -239,9 +243,13 @@ std::string const& service::metrics_url() const { return state_->metrics_url; }
 
 bool service::stop() {
     if (state_->sessions) state_->sessions->terminate_all();
+    if (state_->nodes) state_->nodes->stop();
     bool const console_closed = !state_->console || state_->console->close();
     bool const metrics_closed = !state_->metrics || state_->metrics->close();
-    if (console_closed) state_->sessions.reset();
+    if (console_closed) {
+        state_->sessions.reset();
+        state_->nodes.reset();
+    }
     return console_closed && metrics_closed;
 }
 

@@ -1,0 +1,127 @@
+#pragma once
+
+#include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/server/http/api.hpp>
+#include <phantomdb/server/http/json.hpp>
+#include <phantomdb/server/http/node_queries.hpp>
+#include <phantomdb/server/http/result_lines.hpp>
+#include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/shards/node_questions.hpp>
+
+#include <chrono>
+#include <future>
+
+namespace phantomdb::server::http {
+
+namespace {
+
+/// An answer is held in memory on both nodes.
+constexpr std::size_t node_answer_limit_mb = 16;
+constexpr std::chrono::seconds node_query_limit{10};
+
+std::string error_line(error const& failure) { return boost::json::serialize(error_json(failure)) + '\n'; }
+
+sql::session_options node_session_options(sql::instance const& store, boost::json::object const& request) {
+    auto const role = store.shared().catalog.current()->role(request.at("role").to_number<schema::object_id>());
+    if (!role) throw error(errc::invalid_authorization, "the role no longer exists");
+    sql::session_options options;
+    options.user = role->name;
+    options.database = request.at("database").as_string();
+    options.application_name = "node query";
+    // The sender's session already counts against the limits on connections, and it sends one query at a time.
+    options.is_worker = true;
+    options.settings = {{"phantomdb.read_consistency", "local"},
+                        {"default_transaction_read_only", "on"},
+                        {"default_transaction_isolation", "read committed"},
+                        {"search_path", "pg_catalog"},
+                        {"datestyle", "iso"}};
+    if (role->superuser) options.settings.emplace_back("phantomdb.track_statements", "off");
+    return options;
+}
+
+std::string run_node_statement(sql::session& session, boost::json::object const& request) {
+    env::memory_gauge::begin_statement();
+    std::string_view const text = request.at("sql").as_string();
+    if (!session.describe(*session.prepare(text, {})).returns_rows)
+        throw error(errc::feature_not_supported, "only a statement that returns rows can run on other nodes");
+    std::string lines;
+    json_lines_sink sink(session, 0, [&](std::string_view piece, bool) {
+        if (lines.append(piece).size() <= node_answer_limit_mb << 20) return;
+        throw error(errc::program_limit_exceeded,
+                    "the result of a node exceeds " + std::to_string(node_answer_limit_mb) + " MB")
+            .with_hint("Select fewer rows, or connect to that node.");
+    });
+    run_with_parameters(session, text, request.at("parameters").as_array(), sink);
+    sink.finish();
+    return lines;
+}
+
+}  // namespace
+
+node_queries::node_queries(sql::instance& store) : store_(store) {
+    if (store_.replica() == nullptr) return;
+    sql::answer_node_questions(store_, [this](std::string_view question, mvcc::interrupt const& cancel) {
+        return run_here(question, cancel);
+    });
+}
+
+node_queries::~node_queries() {
+    stop();
+    if (store_.replica() != nullptr) sql::answer_node_questions(store_, nullptr);
+}
+
+std::string node_queries::run(node_query const& query, std::optional<std::uint64_t> only) {
+    std::string const question = boost::json::serialize(boost::json::object{
+        {"role", query.role}, {"database", query.database}, {"sql", query.sql}, {"parameters", query.parameters}});
+    if (store_.replica() == nullptr) {
+        if (only) throw error(errc::undefined_object, "this server is not part of a cluster");
+        return "{\"node\":null}\n" + run_here(question, stopping_);
+    }
+    std::string lines;
+    for (sql::node_answer const& answer : sql::ask_nodes(store_, question, only, stopping_)) {
+        lines += "{\"node\":" + std::to_string(answer.node) + "}\n";
+        lines += answer.failure ? error_line(*answer.failure) : answer.body;
+    }
+    return lines;
+}
+
+std::string node_queries::run_here(std::string_view question, mvcc::interrupt const& cancel) {
+    try {
+        stopping_.check();
+        boost::json::object const request = boost::json::parse(question).as_object();
+        sql::session session(store_, node_session_options(store_, request));
+        // The statement has its own thread, so that this one can end it when the sender gives up or the server stops.
+        auto lines = std::async(std::launch::async, [&] { return run_node_statement(session, request); });
+        auto const deadline = std::chrono::steady_clock::now() + node_query_limit;
+        while (lines.wait_for(std::chrono::milliseconds(20)) != std::future_status::ready) {
+            if (cancel.is_raised() || stopping_.is_raised()) session.terminate();
+            if (std::chrono::steady_clock::now() < deadline) continue;
+            session.terminate();
+            throw error(errc::query_canceled,
+                        "the query took more than " + std::to_string(node_query_limit.count()) + " seconds");
+        }
+        return lines.get();
+    } catch (error const& failure) {
+        return error_line(failure);
+    }
+}
+
+void serve_nodes(api_call const& call) {
+    logins::lease lease(call.sessions, call.head.token, call.talk.wire());
+    json_body const body(call.talk, {"sql", "parameters", "node"});
+    node_query query{call.sessions.credential_of(call.head.token).role.id,
+                     std::string(lease.session().log_subject().database),
+                     body.text("sql"),
+                     {}};
+    if (auto const* const parameters = body.find("parameters")) {
+        if (!parameters->is_array()) json_body::reject("parameters", "must be an array");
+        query.parameters = parameters->get_array();
+    }
+    std::optional<std::uint64_t> only;
+    if (body.find("node")) only = body.count("node", 0);
+    std::string const lines = call.nodes.run(query, only);
+    lease.release();
+    call.talk.respond(status::ok, json_lines_type, lines);
+}
+
+}  // namespace phantomdb::server::http
