@@ -29,6 +29,10 @@ new Program(
 const leader = await leaderOf(nodes);
 const client = await leader.login();
 await client.run(`create table "odd ""name"" \\\n" (id int); create table t (id int)`);
+// The leader itself is the publisher, and has no such publication.
+await client.run(
+  `create subscription broken connection 'postgresql://postgres@127.0.0.1:${leader.field("port")}/postgres' publication nope`,
+);
 after(endAll);
 
 /** @param {string} query @returns {Promise<unknown[]>} */
@@ -72,6 +76,16 @@ test("every query of the dashboard has rows", async () => {
       await eventually(async () => (await series(query)).length > 0 || assert.fail(query));
     }
   }
+});
+
+test("a failing subscription raises an alert on the leader alone", async () => {
+  await eventually(
+    async () => (await series('phantomdb_subscription_failing{datname="postgres", subname="broken"} == 1')).length === 3,
+  );
+  await eventually(async () => (await series('ALERTS{alertname="PhantomDBSubscriptionFails"}')).length === 1);
+  assert.equal((await series('phantomdb_alert{name="PhantomDBSubscriptionFails"} == 1')).length, 1);
+  await client.run("alter subscription broken disable");
+  assert.equal(await client.run("select sum(value) from phantom.metrics where name ~ 'subscription_(failing|enabled)'"), "0");
 });
 
 test("a node that is lost raises alerts", async () => {

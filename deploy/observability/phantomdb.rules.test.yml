@@ -372,3 +372,24 @@ tests:
             exp_annotations:
               summary: db1 has a replication slot that is far behind or lost
               description: pg_replication_slots names it. Start its consumer, or drop it with pg_drop_replication_slot.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_subscription_failing{job="phantomdb", instance="db1", datname="shop", subname="from_eu"}
+        values: 0 1 1 0
+      - series: phantomdb_subscription_failing{job="phantomdb", instance="db2", datname="shop", subname="from_eu"}
+        values: 0 1 1 0
+      - series: pg_replication_is_replica{job="phantomdb", instance="db1"}
+        values: 0+0x3
+      - series: pg_replication_is_replica{job="phantomdb", instance="db2"}
+        values: 1+0x3
+    alert_rule_test:
+      - {alertname: PhantomDBSubscriptionFails, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBSubscriptionFails
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1, datname: shop, subname: from_eu}
+            exp_annotations:
+              summary: The subscription from_eu of shop is failing on db1
+              description: phantom.subscriptions shows the problem. The subscription resumes once its cause is fixed.
+      - {alertname: PhantomDBSubscriptionFails, eval_time: 3m, exp_alerts: []}

@@ -174,3 +174,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has a replication slot that is far behind or lost"
           description: pg_replication_slots names it. Start its consumer, or drop it with pg_drop_replication_slot.
+
+      - alert: PhantomDBSubscriptionFails
+        expr: phantomdb_subscription_failing == 1 and on (job, instance) pg_replication_is_replica == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The subscription {{ $labels.subname }} of {{ $labels.datname }} is failing on {{ $labels.instance }}"
+          description: phantom.subscriptions shows the problem. The subscription resumes once its cause is fixed.

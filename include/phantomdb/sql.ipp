@@ -354,6 +354,7 @@
 #include <phantomdb/sql/replication/slot_limits.ipp>
 #include <phantomdb/sql/replication/slots.ipp>
 #include <phantomdb/sql/replication/subscriber.ipp>
+#include <phantomdb/sql/replication/subscription_census.ipp>
 #include <phantomdb/sql/replication/views.ipp>
 #include <phantomdb/sql/replication/wal_sender.ipp>
 #include <phantomdb/sql/routine/frame_cursors.ipp>

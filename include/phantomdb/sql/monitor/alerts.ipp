@@ -53,6 +53,9 @@ public:
             {"PhantomDBSlotFallsBehind", "warning",
              "pg_replication_slots names it. Start its consumer, or drop it with pg_drop_replication_slot.",
              lagging_slots()},
+            {"PhantomDBSubscriptionFails", "warning",
+             "phantom.subscriptions shows the problem. The subscription resumes once its cause is fixed.",
+             failing_subscriptions()},
         };
     }
 
@@ -183,6 +186,15 @@ private:
         if (now_.slots_at_risk == 0) return {};
         return fmt::format("{} replication {} far behind or lost.", now_.slots_at_risk,
                            now_.slots_at_risk == 1 ? "slot is" : "slots are");
+    }
+
+    std::string failing_subscriptions() const {
+        auto const& all = now_.subscriptions;
+        auto const first = std::ranges::find_if(all, &subscription_reading::is_failing);
+        if (first == all.end() || (now_.group && !now_.group->takes_writes)) return {};
+        auto const others = std::count_if(first + 1, all.end(), [](auto const& other) { return other.is_failing; });
+        return fmt::format("Subscription \"{}\" of database \"{}\" is failing{}.", first->name, first->database,
+                           others == 0 ? "" : fmt::format(", and so {} {} more", others == 1 ? "is" : "are", others));
     }
 
     readings const& now_;

@@ -271,6 +271,21 @@ void add_saga_metrics(metric_families& out, saga_census const& census) {
               as_seconds(census.stall_us.value));
 }
 
+void add_subscription_metrics(metric_families& out, std::vector<subscription_reading> const& subscriptions) {
+    for (subscription_reading const& subscription : subscriptions) {
+        metric_labels const labels{{"datname", subscription.database}, {"subname", subscription.name}};
+        out.gauge("phantomdb_subscription_enabled", "1 while a subscription is enabled.", subscription.is_enabled,
+                  labels);
+        out.gauge("phantomdb_subscription_failing", "1 while a problem keeps a subscription from applying changes.",
+                  subscription.is_failing, labels);
+        out.gauge("phantomdb_subscription_rejected_changes", "Changes that a subscription has skipped, estimated.",
+                  subscription.rejected_changes, labels);
+        out.gauge("phantomdb_subscription_last_commit_timestamp_seconds",
+                  "When the publisher committed the last change that has arrived; 0 if there is none.",
+                  static_cast<double>(subscription.last_commit_unix_us) / 1e6, labels);
+    }
+}
+
 void add_cluster_metrics(metric_families& out, readings const& now) {
     out.gauge("pg_replication_is_replica", "1 on a node that accepts no writes.",
               now.group && !now.group->takes_writes);
@@ -312,6 +327,7 @@ void fill_metrics(system_rows& rows) {
     add_session_metrics(out, now);
     add_storage_metrics(out, now);
     add_saga_metrics(out, now.open_sagas);
+    add_subscription_metrics(out, now.subscriptions);
     add_cluster_metrics(out, now);
     out.write(rows);
 }

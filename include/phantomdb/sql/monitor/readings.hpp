@@ -66,6 +66,15 @@ struct index_census {
     std::uint64_t largest_backlog = 0;  ///< It is 0 on a follower, because only the leader packs indexes.
 };
 
+struct subscription_reading {
+    std::string database, name;
+    bool is_enabled = false, is_failing = false;
+    std::uint64_t rejected_changes = 0;     ///< It is an estimate.
+    std::uint64_t last_commit_unix_us = 0;  ///< It is 0 until the first change arrives.
+};
+/// Returns the subscriptions of all databases. It is defined in sql/replication/subscription_census.ipp.
+std::vector<subscription_reading> read_subscriptions(instance::shared_state& shared);
+
 /// Waits for no transaction. It calls other nodes only for the backlog of search indexes in their reachable shards.
 struct readings {
     explicit readings(instance::shared_state& shared);
@@ -81,6 +90,7 @@ struct readings {
     std::uint64_t shard_calls = 0;
     saga_census open_sagas;
     index_census indexes;
+    std::vector<subscription_reading> subscriptions;
     std::uint64_t slot_retained_bytes = 0, slots_at_risk = 0;  ///< They are 0 on a follower.
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;
