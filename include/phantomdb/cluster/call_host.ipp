@@ -3,6 +3,7 @@
 #pragma once
 
 #include <phantomdb/cluster/call_host.hpp>
+#include <phantomdb/cluster/node_waits.hpp>
 #include <phantomdb/cluster/transaction_link.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 
@@ -87,7 +88,9 @@ std::chrono::milliseconds call_host::now() const {
 
 void call_host::wait(std::unique_lock<std::mutex>& hold, std::condition_variable& changed,
                      std::function<bool()> const& done, std::chrono::milliseconds limit) {
+    auto const begun = std::chrono::steady_clock::now();
     changed.wait_for(hold, limit, std::cref(done));
+    node_wait_ns() += std::chrono::nanoseconds(std::chrono::steady_clock::now() - begun).count();
 }
 
 void call_host::keep_time() {

@@ -16,11 +16,21 @@
 
 namespace phantomdb::sql::debug {
 
-using own_times = std::map<plan::explained_node const*, exec::operator_times>;
+struct profiled_times : exec::operator_times {
+    std::int64_t node_wait_ns = 0;  ///< This part of `other_wait_ns` was spent waiting for other nodes.
+
+    profiled_times& operator+=(profiled_times const& more) {
+        exec::operator_times::operator+=(more);
+        node_wait_ns += more.node_wait_ns;
+        return *this;
+    }
+};
+
+using own_times = std::map<plan::explained_node const*, profiled_times>;
 
 /// Gives each line the time of its operator; where a subplan is shown twice, only its first line. The totals in `actuals` become the sums
 /// of these, so that viewers, which subtract, come to the same own times.
-inline own_times distribute_times(plan::explained_node const& root, std::vector<exec::operator_times> by_node,
+inline own_times distribute_times(plan::explained_node const& root, std::vector<profiled_times> by_node,
                                   std::vector<plan::node_actuals>& actuals) {
     own_times lines;
     by_node.resize(actuals.size());
@@ -40,17 +50,18 @@ inline own_times distribute_times(plan::explained_node const& root, std::vector<
 }
 
 /// Milliseconds of all loops together.
-inline void write_times(boost::json::object& node, exec::operator_times const& own) {
+inline void write_times(boost::json::object& node, profiled_times const& own) {
     node["Own Time"] = monitor::as_ms(own.total_ns());
     node["Own Processor Time"] = monitor::as_ms(own.processor_ns);
     node["Own Lock Wait Time"] = monitor::as_ms(own.lock_ns);
     node["Own Read Time"] = monitor::as_ms(own.read_ns);
     node["Own Other Wait Time"] = monitor::as_ms(own.other_wait_ns);
+    if (own.node_wait_ns > 0) node["Own Node Wait Time"] = monitor::as_ms(own.node_wait_ns);
     node["Own File Reads"] = own.file_reads;
 }
 
 /// "12.345 ms (processor=2.345 locks=10.000)"
-inline std::string times_text(exec::operator_times const& own) {
+inline std::string times_text(profiled_times const& own) {
     auto const ms = [](std::int64_t ns) {
         char digits[40];
         std::snprintf(digits, sizeof digits, "%.3f", monitor::as_ms(ns));
@@ -59,7 +70,8 @@ inline std::string times_text(exec::operator_times const& own) {
     std::string text = ms(own.total_ns()) + " ms (processor=" + ms(own.processor_ns);
     if (own.lock_ns > 0) text += " locks=" + ms(own.lock_ns);
     if (own.file_reads > 0) text += " reads=" + ms(own.read_ns) + " blocks=" + std::to_string(own.file_reads);
-    if (own.other_wait_ns >= 1000) text += " other=" + ms(own.other_wait_ns);
+    if (own.node_wait_ns > 0) text += " nodes=" + ms(own.node_wait_ns);
+    if (auto const other_ns = own.other_wait_ns - own.node_wait_ns; other_ns >= 1000) text += " other=" + ms(other_ns);
     return text + ")";
 }
 

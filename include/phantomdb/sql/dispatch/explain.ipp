@@ -47,7 +47,7 @@ public:
             if (profile_ == nullptr) return made;
             plan::node_actuals const& both = actuals_[static_cast<std::size_t>(node.plan_node)];
             made["Actual Total Time"] = both.each(both.milliseconds);
-            exec::operator_times own = profile_->at(&node);
+            debug::profiled_times own = profile_->at(&node);
             debug::write_times(made, own += profile_->at(&node.children[0]));
             return made;
         }
@@ -321,7 +321,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
     plan::shown_numbers const numbers{costs, timing};
     double running = 0;
     debug::own_times own_times;
-    exec::operator_times outside;
+    debug::profiled_times outside;
     temporary_blocks temporary(session.facts.spill);
     if (analyze) {
         std::vector<exec::operator_counters> counters(query->plan.nodes.size());
@@ -331,7 +331,7 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
         std::optional<debug::profiler> profiler;
         debug::observer_scope const observed(session, profile ? &profiler.emplace() : nullptr);
         run_query(session, *inner, parameters, nowhere, &counters);
-        if (profile) profiler->stopwatch.book();
+        if (profile) profiler->finish();
         running = milliseconds(clock::now() - begin);
         touched = session.running.usage.sum();
         touched.hits -= before.hits;
@@ -346,8 +346,8 @@ std::string run_explain(session_core& session, prepared_statement const& prepare
                 root = explained_plan(session, *query);
                 counters.resize(query->plan.nodes.size());
             }
-            own_times = debug::distribute_times(root, profiler->stopwatch.times(), actuals);
-            outside = profiler->stopwatch.outside();
+            own_times = debug::distribute_times(root, profiler->times(), actuals);
+            outside = profiler->outside();
         }
         if (session.settings.active().tracks_statements)
             session.shared.monitored->large_scans.offer({session.watch.statement_id(), session.role, session.database},
