@@ -45,7 +45,7 @@ list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA PREPEND "${PROJECT_SOUR
 set(development_packages libboost${phantomdb_boost_version}-dev librange-v3-dev liblz4-dev libzstd-dev pkgconf)
 if(TARGET phantomdb_sql)
     list(APPEND development_packages libboost-json${phantomdb_boost_version}-dev libssl-dev libicu-dev libstemmer-dev libcrypt-dev libfmt-dev
-                libspdlog-dev "${time_zone_packages}")
+                libspdlog-dev zlib1g-dev libzip-dev libexpat1-dev libsnappy-dev libbrotli-dev libsqlite3-dev "${time_zone_packages}")
     if(NOT brings_pg_query)
         list(APPEND development_packages "libpg-query-dev (>= 15)" "libpg-query-dev (<< 16)")
     endif()

@@ -20,6 +20,8 @@ LIBCXX_SETTINGS = ["ABI_VERSION=1", "ABI_NAMESPACE=__1", "HARDENING_MODE=_LIBCPP
 INCLUDE = pathlib.Path("/usr/include")
 CORE_LIBRARIES = ["lz4.h", "zstd.h", "zstd_errors.h"]
 SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h", "libstemmer.h"]
+SQL_LIBRARIES += ["zlib.h", "zconf.h", "zip.h", "zipconf.h", "expat.h", "expat_external.h", "sqlite3.h", "brotli"]
+SQL_LIBRARIES += ["snappy.h", "snappy-c.h", "snappy-stubs-public.h"]
 # Fibers, and what includes them: phantomdb::testing is built on Linux alone.
 LINUX_HEADERS = {"include/phantomdb/sim/fiber.hpp", "include/phantomdb/testing/simulation/simulated_world.hpp"}
 
