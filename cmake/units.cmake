@@ -47,6 +47,7 @@ set(units_of_sql
     "http               server/http/*"
     "functions_1        functions/[a-i]*"
     "functions_2        functions/*"
+    "formats            formats/* formats/sqlite/* formats/xlsx/*"
     "import             sql/import/* sql/collation/* value/*")
 set(units_of_client
     "transport          client/address client/channel client/login client/server_connection"

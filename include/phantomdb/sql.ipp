@@ -5,7 +5,7 @@
 ///     flags="-std=c++20 -O2 -I include -DPHANTOMDB_HAS_LZ4 -DPHANTOMDB_HAS_ZSTD $(pkg-config --cflags spdlog)"
 ///     g++ $flags -c -x c++ include/phantomdb/phantomdb.ipp include/phantomdb/sql.ipp
 ///     g++ $flags program.cpp sql.o phantomdb.o -lpg_query -lboost_json -lssl -lcrypto -lcrypt -llz4 -lzstd
-///         $(pkg-config --libs spdlog icu-i18n icu-uc)
+///         -lstemmer $(pkg-config --libs spdlog icu-i18n icu-uc zlib libzip expat snappy libbrotlidec sqlite3)
 ///
 /// That takes many minutes and several gigabytes. docs/start/install/without-cmake.md says how to add the console.
 /// CMake's target phantomdb::sql compiles the same list in smaller units (cmake/units.cmake).
@@ -60,6 +60,9 @@
 #include <phantomdb/exec/vector/spill/external_join.ipp>
 #include <phantomdb/exec/vector/spill/set_filter.ipp>
 #include <phantomdb/exec/vector/spill/window_run.ipp>
+#include <phantomdb/formats/compressed_file.ipp>
+#include <phantomdb/formats/file_format.ipp>
+#include <phantomdb/formats/input_file.ipp>
 #include <phantomdb/formats/parquet/arrow_schema.ipp>
 #include <phantomdb/formats/parquet/assembler.ipp>
 #include <phantomdb/formats/parquet/chunk_encoder.ipp>
@@ -79,6 +82,13 @@
 #include <phantomdb/formats/parquet/value_decoder.ipp>
 #include <phantomdb/formats/parquet/writer.ipp>
 #include <phantomdb/formats/path_patterns.ipp>
+#include <phantomdb/formats/sqlite/column_survey.ipp>
+#include <phantomdb/formats/sqlite/connection.ipp>
+#include <phantomdb/formats/sqlite/database.ipp>
+#include <phantomdb/formats/xlsx/cell_text.ipp>
+#include <phantomdb/formats/xlsx/workbook.ipp>
+#include <phantomdb/formats/xlsx/xml_part.ipp>
+#include <phantomdb/formats/zip_archive.ipp>
 #include <phantomdb/functions/arithmetic.ipp>
 #include <phantomdb/functions/arrays.ipp>
 #include <phantomdb/functions/bytes.ipp>
@@ -310,14 +320,19 @@
 #include <phantomdb/sql/import/encodings.ipp>
 #include <phantomdb/sql/import/file_import.ipp>
 #include <phantomdb/sql/import/file_text.ipp>
+#include <phantomdb/sql/import/import_sources.ipp>
+#include <phantomdb/sql/import/joined_files.ipp>
 #include <phantomdb/sql/import/json_columns.ipp>
 #include <phantomdb/sql/import/json_rows.ipp>
 #include <phantomdb/sql/import/json_scanner.ipp>
 #include <phantomdb/sql/import/latin_spelling.ipp>
 #include <phantomdb/sql/import/number_forms.ipp>
 #include <phantomdb/sql/import/options.ipp>
+#include <phantomdb/sql/import/sheet_text.ipp>
 #include <phantomdb/sql/import/text_rows.ipp>
 #include <phantomdb/sql/import/text_table.ipp>
+#include <phantomdb/sql/import/type_conversion.ipp>
+#include <phantomdb/sql/import/typed_table.ipp>
 #include <phantomdb/sql/index/planning.ipp>
 #include <phantomdb/sql/instance.ipp>
 #include <phantomdb/sql/large_objects/functions.ipp>

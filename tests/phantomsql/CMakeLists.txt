@@ -19,3 +19,9 @@ foreach(subject summaries exports)
     add_test(NAME phantomsql.${subject} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(phantomsql.${subject} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+# phantomsql.archives, .workbooks, .sqlite_files, .parquet_files, .damaged_files    Imports of formats other than text.
+foreach(subject archives workbooks sqlite_files parquet_files damaged_files)
+    add_test(NAME phantomsql.${subject} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py" "${PROJECT_BINARY_DIR}")
+    set_tests_properties(phantomsql.${subject} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endforeach()

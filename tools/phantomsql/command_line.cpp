@@ -8,6 +8,8 @@
 #include "words.hpp"
 
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/formats/path_patterns.hpp>
 
 #include <CLI/CLI.hpp>
 
@@ -31,16 +33,34 @@ constexpr char const* usage_head = R"(The shell of PhantomDB: SQL over an embedd
 )";
 
 bool has_data_ending(std::string const& name) {
-    static std::set<std::string> const endings{".csv",    ".tsv",  ".json", ".jsonl",
-                                               ".ndjson", ".xlsx", ".xls",  ".parquet"};
+    static std::set<std::string> const endings{".csv", ".tsv", ".json",    ".jsonl", ".ndjson", ".xlsx", ".xlsm",
+                                               ".xls", ".ods", ".parquet", ".gz",    ".zst",    ".zip"};
     return endings.contains(lowered(fs::path(name).extension().string()));
+}
+
+/// People also give such names to new directories, so only files that exist count as data.
+bool has_sqlite_ending(std::string const& name) {
+    std::string const ending = lowered(fs::path(name).extension().string());
+    return ending == ".db" || ending == ".sqlite" || ending == ".sqlite3";
+}
+
+/// Returns whether a word has wildcards and matches files. SQL, options and addresses never count.
+bool is_file_pattern(std::string const& word) {
+    if (word.find_first_of("*?[") == word.npos || word.find("://") != word.npos) return false;
+    if (word.find_first_of("= ") != word.npos && !has_data_ending(word)) return false;
+    try {
+        return !phantomdb::formats::matching_files(word, [] {}).empty();
+    } catch (phantomdb::error const& failure) {
+        throw std::invalid_argument(failure.message);
+    }
 }
 
 /// Also a mistyped name of one, which must not become a new database.
 bool is_data_file(std::string const& name) {
     std::error_code ignored;
     if (name == "-" || fs::is_fifo(name, ignored)) return true;
-    if (!fs::exists(name, ignored)) return has_data_ending(name) && name.find_first_of("=:") == name.npos;
+    if (!fs::exists(name, ignored))
+        return is_file_pattern(name) || (has_data_ending(name) && name.find_first_of("=:") == name.npos);
     if (!fs::is_regular_file(name, ignored) || name.ends_with(".sql") || name.ends_with(".phantom")) return false;
     return has_data_ending(name) || !fs::is_empty(name, ignored);
 }
@@ -49,7 +69,8 @@ bool is_data_file(std::string const& name) {
 void take_back_files(std::vector<std::string>& values, std::vector<std::string>& words) {
     std::error_code ignored;
     for (std::size_t first = 1; first < values.size(); ++first) {
-        if (!has_data_ending(values[first]) || !fs::is_regular_file(values[first], ignored)) continue;
+        if (!has_data_ending(values[first]) && !has_sqlite_ending(values[first])) continue;
+        if (!fs::is_regular_file(values[first], ignored) && !is_file_pattern(values[first])) continue;
         auto const from = values.begin() + static_cast<std::ptrdiff_t>(first);
         auto const end = std::find_if(from, values.end(), [](std::string const& value) {
             return !is_data_file(value) && (value.find('=') == value.npos || value.find(' ') != value.npos);
@@ -79,9 +100,11 @@ void sort_words(std::vector<std::string> words, invocation& asked) {
         asked.administration = std::exchange(words, {});
     }
     for (std::string const& word : words) {
-        if (is_data_file(word) && (word == "-" || fs::exists(word, ignored))) asked.data_files.push_back(word);
+        if (is_data_file(word) && (word == "-" || fs::exists(word, ignored) || is_file_pattern(word)))
+            asked.data_files.push_back(word);
         else if (!asked.data_files.empty() && word.find('=') != word.npos) asked.import_options.push_back(word);
-        else if (has_data_ending(word)) throw std::invalid_argument("there is no file '" + word + "'");
+        else if (has_data_ending(word) || has_sqlite_ending(word))
+            throw std::invalid_argument("there is no file '" + word + "'");
         else
             throw std::invalid_argument(
                 "'" + word +

@@ -90,7 +90,7 @@ constexpr backslash_command command_list[] = {
     {"sf ef", commands::show_definition, "\\sf, \\ef NAME[(TYPES)]", "show, edit a function", "drop function "},
 
     {"", nullptr, "", "Files"},
-    {"import", commands::import_file, "\\import FILE [TABLE] [OPTIONS]", "load CSV or JSON into a table; see \\h import", "FILE"},
+    {"import", commands::import_file, "\\import FILE [TABLE] [OPTIONS]", "load a file into a table; see \\h import", "FILE"},
     {"copy", commands::copy, "\\copy TABLE from|to 'FILE' ...", "COPY with a local file; see \\h export", "copy "},
     {"i include ir", commands::include, "\\i, \\ir FILE", "run a file; \\ir is relative to this script", "FILE"},
     {"o out", commands::redirect, "\\o [FILE or |COMMAND]", "redirect results, or stop redirecting", "FILE"},

@@ -8,10 +8,13 @@ namespace {
 constexpr char const* import_help = R"(\import FILE [TABLE] [OPTION=VALUE ...]
 phantomsql [DATABASE] FILE ... [OPTION=VALUE ...] [--table TABLE]
 
-Makes a table of CSV, TSV, JSON or JSON lines, or adds to the table named.
+Makes tables of CSV, TSV, JSON, JSON lines, Parquet, xlsx workbooks or SQLite
+databases, or adds to the table named. Files may be compressed with gzip or
+zstd, or be in a ZIP archive. FILE may be a pattern such as '*.csv'.
 What no option says is detected:
 
-  format=csv|json        encoding=NAME          separator=C|tab|space|none
+  format=csv|json|parquet|xlsx|sqlite
+  encoding=NAME          separator=C|tab|space|none
   quote=C|single|none    escape=backslash       header=yes|no|ROWS
   decimal=point|comma    dates=dmy|mdy|ymd      null=TEXT
   skip=N                 lines above the table
@@ -24,6 +27,10 @@ What no option says is detected:
   pad=yes                fill short rows with NULL
   rows=KEY.KEY|*         the part of a JSON object that holds the rows
   flatten=yes|KEY,...    make columns of the keys of nested JSON objects
+  sheet=NAME|NUMBER|*    the sheet of a workbook; * for all
+  member=PATTERN         the files of a ZIP archive
+  tables=NAME,...        the tables of an SQLite database
+  max_size=20GB          the most that one file may unpack to
 )";
 
 constexpr char const* export_help = R"(QUERY \g FILE                  one result

@@ -1,15 +1,18 @@
 // Files become tables. <phantomdb/sql/import/file_import.hpp> reads them; this shows, asks and loads.
 
 #include "commands.hpp"
+#include "progress_line.hpp"
 #include "queries.hpp"
 #include "report_text.hpp"
 #include "result_output.hpp"
 
-#include <phantomdb/sql/import/file_import.hpp>
+#include <phantomdb/formats/path_patterns.hpp>
+#include <phantomdb/sql/import/import_sources.hpp>
 #include <phantomdb/sql/import/target_columns.hpp>
 
+#include <algorithm>
 #include <cstdlib>
-#include <deque>
+#include <filesystem>
 #include <iostream>
 #include <new>
 
@@ -18,15 +21,37 @@ namespace {
 
 namespace sql = phantomdb::sql;
 
+void stop_import_if_interrupted() {
+    if (was_interrupted) throw report{"ERROR", "57014", "canceling statement due to user request", {}, {}, {}};
+}
+
 struct import_feed final : result_output {
-    import_feed(shell& owner, sql::file_import& source) : result_output(owner), file(source) {}
+    import_feed(shell& owner, sql::file_import& source, std::string const& source_name, progress_line& line)
+        : result_output(owner), file(source), name(source_name), progress(line) {}
     bool copy_in(std::string& bytes) override {
-        if (was_interrupted) throw report{"ERROR", "57014", "canceling statement due to user request", {}, {}, {}};
-        return file.next_rows(bytes);
+        stop_import_if_interrupted();
+        try {
+            if (!file.next_rows(bytes)) return false;
+        } catch (phantomdb::error& failure) {
+            failure.message = name + ": " + failure.message;
+            throw report_of(failure);
+        }
+        if (progress.is_enabled()) {
+            sent_rows += static_cast<std::size_t>(std::ranges::count(bytes, '\n'));
+            progress.show("Loading", name, phantomdb::formats::share_of(sent_rows, file.layout().rows));
+        }
+        return true;
+    }
+    void notice(report const& said) override {
+        progress.clear();
+        result_output::notice(said);
     }
     void complete(std::string_view tag) override { count = tag.substr(tag.find(' ') + 1); }
 
     sql::file_import& file;
+    std::string const& name;
+    progress_line& progress;
+    std::size_t sent_rows = 0;
     std::string count;  ///< of the rows that arrived: a trigger may drop some
 };
 
@@ -60,7 +85,7 @@ void name_line_of_file(report& failure, sql::file_import const& file, std::strin
     if (line == std::string::npos) return;
     char* rest = nullptr;
     std::size_t const row = std::strtoul(failure.context.c_str() + line + 7, &rest, 10);
-    failure.context = failure.context.substr(0, copy) + path + ", line " + std::to_string(file.line_of_row(row)) + rest;
+    failure.context = failure.context.substr(0, copy) + path + ", " + file.place_of_row(row) + rest;
 }
 
 std::string counted_rows(std::string const& count) { return count + (count == "1" ? " row" : " rows"); }
@@ -69,22 +94,36 @@ std::string counted_rows(std::string const& count) { return count + (count == "1
 struct table_import {
     std::string table;
     bool is_new = false;
+    bool has_company = false;  ///< The command has several sources, so notes must name theirs.
     std::vector<std::string> paths;
     std::vector<sql::file_import> files;  ///< There is one for each path.
 };
 
-/// `contents` receives the bytes of the files, and must outlive the result.
-table_import read_files(shell& sh, import_request const& request, std::vector<std::string> const& paths,
-                        std::deque<std::string>& contents) {
+/// Expands patterns, and returns each table in each file.
+std::vector<sql::import_source> open_sources(import_request const& request, sql::import_control const& control) {
+    sql::import_options options;
+    for (std::string const& option : request.options) options.set(option);
     std::vector<sql::import_source> sources;
-    for (std::string const& path : paths) {
-        sql::import_options options;
-        if (lowered(path).ends_with(".jsonl") || lowered(path).ends_with(".ndjson")) options.rows.emplace();
-        for (std::string const& option : request.options) options.set(option);
-        sources.push_back({path, contents.emplace_back(contents_of(path)), options});
+    for (std::string const& pattern : request.paths) {
+        std::error_code ignored;
+        bool const is_path = pattern == "-" || std::filesystem::exists(pattern, ignored);
+        auto const paths = is_path ? std::vector{pattern}
+                                   : phantomdb::formats::matching_files(pattern, [] { stop_import_if_interrupted(); });
+        if (paths.empty()) throw command_error("cannot read '" + pattern + "': No such file or directory");
+        for (std::string const& path : paths) {
+            for (auto& source :
+                 path == "-" ? sql::open_import_stdin(options, control) : sql::open_import_file(path, options, control))
+                sources.push_back(std::move(source));
+        }
     }
-    std::string const table =
-        request.table.empty() ? sql::import_table_name(paths[0] == "-" ? "stdin" : paths[0]) : request.table;
+    return sources;
+}
+
+table_import read_files(shell& sh, import_request const& request, std::vector<sql::import_source> const& sources,
+                        sql::import_control const& control) {
+    std::vector<std::string> paths;
+    for (sql::import_source const& source : sources) paths.push_back(source.name);
+    std::string const table = request.table.empty() ? sql::import_table_name(sources[0]) : request.table;
     auto const existing = columns_of_table(sh.connection(), table);
     if (request.table.empty() && !existing.empty()) {
         throw report{"ERROR",
@@ -94,11 +133,37 @@ table_import read_files(shell& sh, import_request const& request, std::vector<st
                      "Name it to add the rows to it, or name a new one: \\import FILE TABLE, or --table TABLE.",
                      {}};
     }
-    return {table, existing.empty(), paths, sql::file_import::for_one_table(sources, existing)};
+    return {table, existing.empty(), false, paths, sql::file_import::for_one_table(sources, existing, control)};
 }
 
-/// Returns false if the user declines.
-bool show_and_ask(shell& sh, import_request const& request, table_import const& plan) {
+std::vector<table_import> plan_tables(shell& sh, import_request const& request) {
+    progress_line progress(sh.quiet);
+    sql::import_control control;
+    control.progress = [&](sql::import_progress const& state) {
+        stop_import_if_interrupted();
+        progress.show(state.step, state.file, state.share);
+    };
+    control.needs_first_rows = sh.input.is_interactive;
+    auto const sources = open_sources(request, control);
+    std::vector<table_import> plans;
+    if (request.table.empty()) {
+        sql::require_distinct_table_names(sources);
+        for (sql::import_source const& source : sources) plans.push_back(read_files(sh, request, {source}, control));
+    } else {
+        plans.push_back(read_files(sh, request, sources, control));
+    }
+    for (table_import& plan : plans) plan.has_company = sources.size() > 1;
+    return plans;
+}
+
+void tell_notes(shell& sh, table_import const& plan, std::size_t file, std::size_t first) {
+    std::string const subject = plan.has_company ? plan.paths[file] + ": " : "";
+    for (std::string const& note : std::span(plan.files[file].layout().notes).subspan(first))
+        sh.tell({"NOTE", {}, subject + note, {}, {}, {}});
+}
+
+/// Returns the number of rows.
+std::size_t show_plan(shell& sh, import_request const& request, table_import const& plan) {
     std::size_t rows = 0;
     for (std::size_t n = 0; n < plan.files.size(); ++n) {
         sql::import_layout const& layout = plan.files[n].layout();
@@ -108,27 +173,37 @@ bool show_and_ask(shell& sh, import_request const& request, table_import const& 
             std::cout << "\n" << (plan.is_new && n == 0 ? plan.files[n].create_table(plan.table) + ";\n\n" : "");
             show_first_rows(layout);
         }
-        std::string const subject = request.paths.size() > 1 ? plan.paths[n] + ": " : "";
-        for (std::string const& note : layout.notes) sh.tell({"NOTE", {}, subject + note, {}, {}, {}});
+        tell_notes(sh, plan, n, 0);
     }
     if (request.table.empty() && plan.table.starts_with('"') &&
         sql::import_name_needs_quotes(plan.table.substr(1, plan.table.size() - 2)))
         sh.tell({"NOTE", {}, "table " + plan.table + " needs its double quotes in SQL", {}, {}, {}});
+    return rows;
+}
+
+/// Shows all tables, and returns false if the user declines them.
+bool show_and_ask(shell& sh, import_request const& request, std::span<table_import const> plans) {
+    std::size_t rows = 0;
+    for (table_import const& plan : plans) rows += show_plan(sh, request, plan);
     if (!sh.input.is_interactive || !request.asks) return true;
+    std::string const destination = plans.size() == 1 ? plans[0].table : std::to_string(plans.size()) + " tables";
     std::string answer;
-    return !was_interrupted &&
-           ask_user((plan.is_new ? "Load " : "Add ") + counted_rows(std::to_string(rows)) +
-                        (plan.is_new ? " into " : " to ") + plan.table + "? [Y/n] ",
-                    answer) &&
-           std::string_view("yes").starts_with(lowered(answer));
+    bool const is_accepted = !was_interrupted &&
+                             ask_user((plans[0].is_new ? "Load " : "Add ") + counted_rows(std::to_string(rows)) +
+                                          (plans[0].is_new ? " into " : " to ") + destination + "? [Y/n] ",
+                                      answer) &&
+                             std::string_view("yes").starts_with(lowered(answer));
+    if (!is_accepted) std::cout << "Nothing was loaded into " << destination << ". \\h import lists the options.\n";
+    return is_accepted;
 }
 
 /// Returns the number of rows that arrived.
-std::size_t load_table(shell& sh, table_import& plan) {
+std::size_t load_table(shell& sh, table_import& plan, progress_line& progress) {
     if (plan.is_new) query(sh.connection(), plan.files[0].create_table(plan.table), {});
     std::size_t rows = 0;
     for (std::size_t n = 0; n < plan.files.size(); ++n) {
-        import_feed feed(sh, plan.files[n]);
+        import_feed feed(sh, plan.files[n], plan.paths[n], progress);
+        std::size_t const told_notes = plan.files[n].layout().notes.size();
         try {
             sh.connection().run(plan.files[n].copy_statement(plan.table), feed);
         } catch (report& failure) {
@@ -136,30 +211,26 @@ std::size_t load_table(shell& sh, table_import& plan) {
             throw;
         }
         rows += std::stoull(feed.count);
+        if (plan.files[n].layout().notes.size() > told_notes) progress.clear();
+        tell_notes(sh, plan, n, told_notes);
     }
     return rows;
 }
 
 void import_files(shell& sh, import_request const& request) {
-    std::deque<std::string> contents;
-    std::vector<table_import> plans;
-    if (!request.table.empty()) plans.push_back(read_files(sh, request, request.paths, contents));
-    else
-        for (std::string const& path : request.paths) plans.push_back(read_files(sh, request, {path}, contents));
-    // All questions come before the transaction, so that no lock is held while the user reads.
-    std::vector<table_import*> accepted;
-    for (table_import& plan : plans) {
-        if (show_and_ask(sh, request, plan)) accepted.push_back(&plan);
-        else std::cout << "Nothing was loaded into " << plan.table << ". \\h import lists the options.\n";
-    }
-    if (accepted.empty()) return;
+    std::vector<table_import> plans = plan_tables(sh, request);
+    // The question comes before the transaction, so that no lock is held while the user reads.
+    if (!show_and_ask(sh, request, plans)) return;
     std::vector<std::string> counts;
-    all_or_nothing(sh.connection(), [&] {
-        for (table_import* const plan : accepted) counts.push_back(std::to_string(load_table(sh, *plan)));
-    });
+    {
+        progress_line progress(sh.quiet);
+        all_or_nothing(sh.connection(), [&] {
+            for (table_import& plan : plans) counts.push_back(std::to_string(load_table(sh, plan, progress)));
+        });
+    }
     sh.set_variable("ROW_COUNT", counts.back());
-    for (std::size_t n = 0; n < accepted.size() && !sh.quiet; ++n)
-        std::cerr << sh.input.source << "Loaded " << counted_rows(counts[n]) << " into " << accepted[n]->table << ".\n";
+    for (std::size_t n = 0; n < plans.size() && !sh.quiet; ++n)
+        std::cerr << sh.input.source << "Loaded " << counted_rows(counts[n]) << " into " << plans[n].table << ".\n";
 }
 
 }  // namespace

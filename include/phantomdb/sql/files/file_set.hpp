@@ -6,8 +6,8 @@
 #include <phantomdb/sql/import/file_import.hpp>
 
 #include <cstdint>
-#include <deque>
 #include <filesystem>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -41,15 +41,19 @@ public:
     std::vector<std::string> notes() const;
 
     /// Calls `emit` with each row until it returns false. Only the `wanted` columns need to have their values.
-    void scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit) const;
+    /// Calls `note` once with each note that shows only while rows are read.
+    void scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit,
+              function_ref<void(std::string)> note) const;
 
 private:
     bool scan_file(std::size_t file, std::vector<bool> const& wanted,
-                   function_ref<bool(std::span<nullable_datum const>)> emit) const;
+                   function_ref<bool(std::span<nullable_datum const>)> emit,
+                   function_ref<void(std::string)> note) const;
 
     file_request request_;
     std::vector<file_version> files_;
-    std::deque<std::string> contents_;
+    std::vector<std::string> names_;  ///< There is one for each import. An archive may give several.
+    mutable std::set<std::string> reported_notes_;
     std::vector<file_import> imports_;
     std::vector<formats::file_column> columns_;
 };

@@ -3,10 +3,10 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/formats/path_patterns.hpp>
 #include <phantomdb/sql/files/file_set.hpp>
+#include <phantomdb/sql/import/import_sources.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -37,14 +37,17 @@ file_set::file_set(file_request request, std::vector<file_version> files, functi
     options.set("format=" + request_.format);
     for (std::string const& option : request_.options) options.set(option);
     std::vector<import_source> sources;
+    import_control control;
+    control.progress = [&](import_progress const&) { check_cancelled(); };
+    control.needs_first_rows = false;
     for (file_version const& file : files_) {
         check_cancelled();
-        std::string& bytes = contents_.emplace_back(file.size, '\0');
-        if (!std::ifstream(file.path, std::ios::binary).read(bytes.data(), static_cast<std::streamsize>(bytes.size())))
-            throw error(errc::io_error, "could not read file \"" + file.path + "\"");
-        sources.push_back({file.path, bytes, options});
+        for (import_source& source : open_import_file(file.path, options, control)) {
+            names_.push_back(source.name);
+            sources.push_back(std::move(source));
+        }
     }
-    imports_ = file_import::for_one_table(sources);
+    imports_ = file_import::for_one_table(sources, {}, control);
     for (file_import const& import : imports_) {
         auto const reader = import.reader();
         for (formats::file_column const& column : reader->columns()) {
@@ -68,19 +71,21 @@ std::uint64_t file_set::row_count() const {
 std::vector<std::string> file_set::notes() const {
     std::vector<std::string> notes;
     for (std::size_t file = 0; file < imports_.size(); ++file) {
-        for (std::string const& note : imports_[file].layout().notes) notes.push_back(files_[file].path + ": " + note);
+        for (std::string const& note : imports_[file].layout().notes) notes.push_back(names_[file] + ": " + note);
     }
     return notes;
 }
 
-void file_set::scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit) const {
+void file_set::scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit,
+                    function_ref<void(std::string)> note) const {
     for (std::size_t file = 0; file < imports_.size(); ++file) {
-        if (!scan_file(file, wanted, emit)) return;
+        if (!scan_file(file, wanted, emit, note)) return;
     }
 }
 
 bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted,
-                         function_ref<bool(std::span<nullable_datum const>)> emit) const {
+                         function_ref<bool(std::span<nullable_datum const>)> emit,
+                         function_ref<void(std::string)> note) const {
     auto const reader = imports_[file].reader();
     std::vector<std::pair<std::size_t, std::size_t>> places;  // Each has a column of the file and one of the set.
     std::vector<bool> wanted_in_file;
@@ -92,20 +97,26 @@ bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted,
     }
     reader->rewind(wanted_in_file);
     std::vector<nullable_datum> row(columns_.size());
-    if (!request_.name_column.empty() && wanted.back()) row.back() = datum{std::string_view(files_[file].path)};
+    if (!request_.name_column.empty() && wanted.back()) row.back() = datum{std::string_view(names_[file])};
     auto const next_row = [&] {
         try {
             return reader->next_row();
         } catch (error& failure) {
-            failure.message = files_[file].path + ": " + failure.message;
+            failure.message = names_[file] + ": " + failure.message;
             throw;
         }
     };
-    for (auto values = next_row(); !values.empty(); values = next_row()) {
+    auto values = next_row();
+    for (; !values.empty(); values = next_row()) {
         for (auto const& [from, to] : places) row[to] = values[from];
-        if (!emit(row)) return false;
+        if (!emit(row)) break;
     }
-    return true;
+    for (std::string const& text : reader->notes()) {
+        std::string message = names_[file] + ": " + text;
+        if (std::ranges::count(imports_[file].layout().notes, text) == 0 && reported_notes_.insert(message).second)
+            note(std::move(message));
+    }
+    return values.empty();
 }
 
 }  // namespace phantomdb::sql

@@ -65,7 +65,8 @@ void mark_read_file_columns(bound_statement const& statement) {
 void session_core::file_rows(exec::call_context& /*context*/, std::span<nullable_datum const> arguments,
                              std::function<bool(std::span<nullable_datum const>)> const& emit) {
     auto const scan = session_files::of(*this).scan_to_run(arguments[0].value.i);
-    scan->files->scan(scan->wanted, emit);
+    scan->files->scan(scan->wanted, emit,
+                      [this](std::string text) { note(severity::notice, sqlstate{"00000"}, std::move(text)); });
 }
 
 }  // namespace phantomdb::sql

@@ -19,7 +19,12 @@ void match_columns(std::vector<import_column>& columns, std::vector<import_colum
 void join_columns(std::vector<import_column>& columns, std::vector<import_column> earlier, bool has_header);
 
 /// Applies one name of `import_options::text`. Returns whether the file has such a column.
-bool keep_as_text(std::vector<import_column>& columns, std::string const& name);
+/// A `name_of_position` gives way to the names in `numbers`.
+bool keep_as_text(std::vector<import_column>& columns, std::string const& name,
+                  std::vector<std::string> const& numbers = {});
+
+/// Returns a name for `import_options::text` that stands for the field at this position, and that no heading can equal.
+inline std::string name_of_position(std::size_t field) { return '\0' + std::to_string(field); }
 
 /// Adds a note if the name of a new column needs quotes, or has lost symbols, words or their boundaries.
 void explain_name(import_column const& column, note_list& notes);

@@ -59,11 +59,16 @@ void join_columns(std::vector<import_column>& columns, std::vector<import_column
     for (import_column& column : columns) column.type.clear();
 }
 
-bool keep_as_text(std::vector<import_column>& columns, std::string const& name) {
+bool keep_as_text(std::vector<import_column>& columns, std::string const& name,
+                  std::vector<std::string> const& numbers) {
     bool is_known = false;
-    for (import_column& column : columns) {
-        if (name != "*" && name != column.name && name != column.heading) continue;
-        column.type = "text";
+    for (std::size_t c = 0; c < columns.size(); ++c) {
+        import_column& column = columns[c];
+        auto const is_meant = [&](std::string const& word) {
+            return word == "*" || word == column.name || word == column.heading;
+        };
+        if (!is_meant(name) && name != name_of_position(c)) continue;
+        if (is_meant(name) || std::ranges::none_of(numbers, is_meant)) column.type = "text";
         is_known = true;
     }
     return is_known;

@@ -12,7 +12,6 @@
 #include <unicode/unistr.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 namespace phantomdb::sql::importing {
@@ -20,27 +19,6 @@ namespace {
 
 icu::UnicodeString as_unicode(std::string_view text) {
     return icu::UnicodeString::fromUTF8({text.data(), static_cast<std::int32_t>(text.size())});
-}
-
-void refuse_other_formats(std::string_view bytes) {
-    constexpr char const* unpack = "Unpack it first.";
-    constexpr char const* save = "Save the table as CSV or JSON.";
-    constexpr std::array<char const*, 3> signatures[] = {
-        {"PK\x03\x04", "a workbook (xlsx, ods) or a ZIP archive", "Save the sheet as CSV, or unpack the archive."},
-        {"\xd0\xcf\x11\xe0", "an Excel workbook (xls)", save},
-        {"\x1f\x8b", "compressed with gzip", unpack},
-        {"\x28\xb5\x2f\xfd", "compressed with zstd", unpack},
-        {"\3757zXZ", "compressed with xz", unpack},
-        {"PAR1\x15", "in Parquet format", save},
-        {"SQLite format 3", "an SQLite database", save},
-        {"%PDF-", "a PDF document", save},
-        {"<?xml", "XML", save},
-        {"<!DOCTYPE", "HTML", save},
-        {"<!doctype", "HTML", save},
-        {"<html", "HTML", save}};
-    for (auto const& [beginning, what, hint] : signatures) {
-        if (bytes.starts_with(beginning)) refuse_file(std::string("the file is ") + what, hint);
-    }
 }
 
 /// Returns the offset of the first byte that is zero or not valid UTF-8, or `npos`.
@@ -84,7 +62,6 @@ void refuse_binary_data(std::string_view text) {
 file_text::file_text(std::string_view bytes, std::string const& named_encoding, note_list& notes,
                      text_progress& progress)
     : view_(bytes) {
-    refuse_other_formats(bytes);
     UErrorCode status = U_ZERO_ERROR;
     std::int32_t mark_size = 0;
     char const* const marked = ucnv_detectUnicodeSignature(

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -9,12 +10,12 @@
 
 namespace phantomdb::sql {
 
-enum class import_format { csv, json };  ///< csv has any separator; json includes JSON lines
+enum class import_format { csv, json, parquet, xlsx, sqlite };  ///< csv has any separator; json includes JSON lines
 enum class import_date_order { day_first, month_first, year_first };
 
 /// What is empty is detected.
 struct import_options {
-    std::optional<import_format> format;     ///< format=csv|json
+    std::optional<import_format> format;     ///< format=csv|json|parquet|xlsx|sqlite
     std::string encoding;                    ///< encoding=NAME, any that ICU knows
     std::optional<char> separator;           ///< separator=CHARACTER|comma|semicolon|tab|space|none; '\0' is none
     std::optional<char> quote;               ///< quote=CHARACTER|none; '\0' is none
@@ -36,6 +37,11 @@ struct import_options {
     bool keeps_formulas = false;       ///< formulas=keep|read: `="007"` stays as it is
     /// flatten=yes|no|KEY,…: the keys whose JSON objects become columns; * is all
     std::optional<std::vector<std::string>> flatten;
+
+    std::string sheet;                      ///< sheet=NAME|NUMBER|* chooses the sheets of a workbook.
+    std::string member;                     ///< member=PATTERN chooses the files of an archive.
+    std::vector<std::string> tables;        ///< tables=NAME,… chooses the tables of a database.
+    std::optional<std::uint64_t> max_size;  ///< max_size=10GB limits the bytes that are unpacked from one file.
 
     /// Takes one `name=value`, as above and as hints of errors write it. Throws 22023 with what is allowed.
     void set(std::string_view assignment);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/formats/reading.hpp>
 #include <phantomdb/sql/import/options.hpp>
 
 #include <algorithm>
@@ -38,6 +39,17 @@ struct option_text {
         if (failure != std::errc() || end != value.data() + value.size()) refuse(allowed);
         return number;
     }
+    std::uint64_t size_bytes() const {
+        constexpr char const* allowed = "a size such as 500MB or 20GB";
+        std::size_t const digits = std::min(value.find_first_not_of("0123456789"), value.size());
+        std::uint64_t number = 0;
+        if (std::from_chars(value.data(), value.data() + digits, number).ec != std::errc()) refuse(allowed);
+        for (auto const& [unit, shift] : {std::pair{"", 0}, {"kb", 10}, {"mb", 20}, {"gb", 30}, {"tb", 40}}) {
+            if (formats::ascii_lowered(value.substr(digits)) == unit && number <= UINT64_MAX >> shift)
+                return number << shift;
+        }
+        refuse(allowed);
+    }
     void append_names(std::vector<std::string>& names) const {
         for (std::size_t from = 0; from < value.size();) {
             std::size_t const end = std::min(value.find(',', from), value.size());
@@ -56,7 +68,11 @@ void import_options::set(std::string_view assignment) {
     if (equals != assignment.npos) option = {assignment.substr(0, equals), assignment.substr(equals + 1)};
     auto const [name, value] = option;
     if (name == "format")
-        format = option.one_of<import_format>({{"csv", import_format::csv}, {"json", import_format::json}});
+        format = option.one_of<import_format>({{"csv", import_format::csv},
+                                               {"json", import_format::json},
+                                               {"parquet", import_format::parquet},
+                                               {"xlsx", import_format::xlsx},
+                                               {"sqlite", import_format::sqlite}});
     else if (name == "encoding") encoding = value;
     else if (name == "separator")
         separator =
@@ -75,6 +91,10 @@ void import_options::set(std::string_view assignment) {
     else if (name == "pad") pad = option.one_of<bool>({{"yes", true}, {"no", false}});
     else if (name == "rows") rows = value;
     else if (name == "text") option.append_names(text);
+    else if (name == "sheet") sheet = value;
+    else if (name == "member") member = value;
+    else if (name == "tables") option.append_names(tables);
+    else if (name == "max_size") max_size = option.size_bytes();
     else if (name == "numbers") option.append_names(numbers);
     else if (name == "row_names") row_names = option.one_of<bool>({{"yes", true}, {"no", false}});
     else if (name == "formulas") keeps_formulas = option.one_of<bool>({{"keep", true}, {"read", false}});
@@ -91,7 +111,8 @@ void import_options::set(std::string_view assignment) {
         throw error(errc::invalid_parameter_value, "there is no import option \"" + std::string(assignment) + "\"")
             .with_hint(
                 "Write NAME=VALUE with format, encoding, separator, quote, escape, skip, footer, header, decimal, "
-                "dates, century, null, text, numbers, formulas, pad, row_names, rows or flatten.");
+                "dates, century, null, text, numbers, formulas, pad, row_names, rows, flatten, sheet, member, tables "
+                "or max_size.");
     }
 }
 

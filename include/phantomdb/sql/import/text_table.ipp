@@ -45,7 +45,7 @@ struct text_file {
         if (existing.empty()) join_columns(columns, earlier, has_header);
         else match_columns(columns, existing, has_header);
         for (std::string const& name : options.text) {
-            if (keep_as_text(columns, name)) option_names.insert(name);
+            if (keep_as_text(columns, name, options.numbers)) option_names.insert(name);
         }
         profiles.reserve(columns.size());
         for (import_column const& column : columns) {
