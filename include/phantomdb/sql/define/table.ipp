@@ -13,6 +13,7 @@
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
+#include <phantomdb/sql/files/session_files.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
@@ -179,6 +180,7 @@ std::string create_table_as(session_context& session, prepared_statement const& 
     context.parameters = source->given_types;
     context.variables = source->variables;
     context.marks_base_types = true;
+    if (prepared.node().text("objtype") != "OBJECT_MATVIEW") context.files = &session_files::of(session.core());
     bound_statement bound = sql::bind(source->node(), source->text(), context);
     for (relation_use const& use : bound.uses) require_use(session.catalog(), session.role, use);
     auto place = place_unless_there(session, name, node.flag("if_not_exists"), prepared.script.text());

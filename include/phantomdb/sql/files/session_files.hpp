@@ -24,10 +24,17 @@ public:
     std::shared_ptr<file_scan const> scan_to_run(std::int64_t number) const;
 
 private:
+    struct open_scan {
+        std::weak_ptr<file_scan const> scan;
+        file_request request;
+        std::int64_t statement_time = 0;
+    };
+
     void require_privilege() const;
+    std::shared_ptr<file_set const> files_for(file_request const& request);
 
     session_core* session_;
-    std::map<std::int64_t, std::weak_ptr<file_scan const>> scans_;
+    std::map<std::int64_t, open_scan> scans_;
     std::int64_t last_number_ = 0;
 };
 

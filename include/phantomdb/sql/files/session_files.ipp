@@ -21,33 +21,42 @@ void session_files::require_privilege() const {
         .with_hint("Anyone can load a file of the client with \\import or \\copy.");
 }
 
-std::shared_ptr<file_scan> session_files::open(file_request const& request) {
-    require_privilege();
+std::shared_ptr<file_set const> session_files::files_for(file_request const& request) {
+    std::erase_if(scans_, [](auto const& entry) { return entry.second.scan.expired(); });
+    std::vector<std::shared_ptr<file_set const>> candidates;
+    for (auto const& entry : scans_) {
+        auto const earlier = entry.second.request == request ? entry.second.scan.lock() : nullptr;
+        if (!earlier) continue;
+        // COPY, CREATE TABLE AS and cursors bind their query twice, and rely on getting the same columns.
+        if (entry.second.statement_time == session_->running.time) return earlier->files;
+        candidates.push_back(earlier->files);
+    }
     auto const check_cancelled = [this] { session_->cancel.check(); };
     std::vector<file_version> versions = find_files(request.patterns, check_cancelled);
+    for (auto const& candidate : candidates) {
+        if (candidate->is_of(request, versions)) return candidate;
+    }
+    auto opened = std::make_shared<file_set>(request, std::move(versions), check_cancelled);
+    for (std::string& note : opened->notes()) session_->note(severity::notice, sqlstate{"00000"}, std::move(note));
+    return opened;
+}
+
+std::shared_ptr<file_scan> session_files::open(file_request const& request) {
+    require_privilege();
     auto scan = std::make_shared<file_scan>();
-    std::erase_if(scans_, [](auto const& entry) { return entry.second.expired(); });
-    for (auto const& entry : scans_) {
-        auto const earlier = entry.second.lock();
-        if (earlier && earlier->files->is_of(request, versions)) scan->files = earlier->files;
-    }
-    if (!scan->files) {
-        scan->files = std::make_shared<file_set>(request, std::move(versions), check_cancelled);
-        for (std::string& note : scan->files->notes())
-            session_->note(severity::notice, sqlstate{"00000"}, std::move(note));
-    }
+    scan->files = files_for(request);
     scan->number = ++last_number_;
     scan->columns = scan->files->columns();
     scan->row_count = scan->files->row_count();
     scan->wanted.assign(scan->columns.size(), true);
-    scans_[scan->number] = scan;
+    scans_[scan->number] = {scan, request, session_->running.time};
     return scan;
 }
 
 std::shared_ptr<file_scan const> session_files::scan_to_run(std::int64_t number) const {
     require_privilege();
     auto const entry = scans_.find(number);
-    auto scan = entry == scans_.end() ? nullptr : entry->second.lock();
+    auto scan = entry == scans_.end() ? nullptr : entry->second.scan.lock();
     if (!scan) throw error(errc::feature_not_supported, "files can be read only by the session that opened them");
     return scan;
 }

@@ -5,6 +5,7 @@
 #include <phantomdb/exec/vector/chunk_flow.hpp>
 #include <phantomdb/query/code_writer.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>
+#include <phantomdb/sql/files/session_files.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
@@ -194,6 +195,7 @@ std::shared_ptr<bound_text> frame::bind_anew(sql_text& text, sql_type wanted) {
     try {
         bind_context context = session_.binding();
         context.variables = next.get();
+        context.files = &session_files::of(session_);
         // Such a statement is bound for each run. The key is read when it is compiled.
         context.cursor_key = [](auto, auto const&) { return std::vector<value>{}; };
         if (node["whereClause"].is("CurrentOfExpr")) {
