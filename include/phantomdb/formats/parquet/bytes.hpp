@@ -1,6 +1,7 @@
 /// @file Defines `byte_cursor`, which reads the numbers of a Parquet file with bounds checks, and how they are written.
 #pragma once
 
+#include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
 
 #include <bit>
@@ -19,10 +20,12 @@ static_assert(std::endian::native == std::endian::little, "numbers are copied as
     throw error(errc::bad_copy_file_format, "the Parquet file is damaged: " + std::string(reason));
 }
 
+/// The caller must have checked that the number lies within the bytes.
 template <class Number>
-Number load(char const* bytes) {
+Number load(std::string_view bytes, std::size_t offset = 0) {
+    PHANTOMDB_HOT_ASSERT(offset + sizeof(Number) <= bytes.size());
     Number number;
-    std::memcpy(&number, bytes, sizeof number);
+    std::memcpy(&number, bytes.data() + offset, sizeof number);
     return number;
 }
 
@@ -46,14 +49,14 @@ public:
 
     std::string_view take(std::uint64_t count) {
         if (count > rest_.size()) throw_damaged("a page or the footer ends too early");
-        std::string_view const bytes(rest_.data(), static_cast<std::size_t>(count));
+        std::string_view const bytes = rest_.substr(0, static_cast<std::size_t>(count));
         rest_.remove_prefix(bytes.size());
         return bytes;
     }
 
     template <class Number>
     Number number() {
-        return load<Number>(take(sizeof(Number)).data());
+        return load<Number>(take(sizeof(Number)));
     }
 
     /// Takes bytes that follow their length, which has four bytes.

@@ -15,10 +15,10 @@ namespace {
 
 template <class Number>
 void set_number_bounds(chunk_statistics& statistics, chunk_values const& values) {
-    auto least = load<Number>(values[0].data());
+    auto least = load<Number>(values[0]);
     Number greatest = least;
     for (std::size_t i = 0; i < values.size(); ++i) {
-        auto const value = load<Number>(values[i].data());
+        auto const value = load<Number>(values[i]);
         if constexpr (std::is_floating_point_v<Number>) {
             // Readers disagree on where NaN sorts, so any bounds could make one of them skip matching rows.
             if (std::isnan(value)) return;
@@ -38,7 +38,7 @@ void set_number_bounds(chunk_statistics& statistics, chunk_values const& values)
 void set_byte_bounds(chunk_statistics& statistics, chunk_values const& values, bool is_signed) {
     constexpr std::size_t max_bound_bytes = 256;
     auto const is_less = [is_signed](std::string_view left, std::string_view right) {
-        if (is_signed && left[0] != right[0]) return load<std::int8_t>(left.data()) < load<std::int8_t>(right.data());
+        if (is_signed && left[0] != right[0]) return load<std::int8_t>(left) < load<std::int8_t>(right);
         return left < right;
     };
     std::string_view least = values[0];
@@ -91,9 +91,7 @@ void set_bounds(chunk_statistics& statistics, chunk_values const& values, column
     if (values.size() == 0 || format.logical.type == logical_type::interval) return;
     switch (format.stored) {
         case physical_type::boolean: return set_number_bounds<std::uint8_t>(statistics, values);
-        case physical_type::int32:
-            if (!format.logical.is_signed) return set_number_bounds<std::uint32_t>(statistics, values);
-            return set_number_bounds<std::int32_t>(statistics, values);
+        case physical_type::int32: return set_number_bounds<std::int32_t>(statistics, values);
         case physical_type::int64: return set_number_bounds<std::int64_t>(statistics, values);
         case physical_type::float32: return set_number_bounds<float>(statistics, values);
         case physical_type::float64: return set_number_bounds<double>(statistics, values);

@@ -6,6 +6,7 @@
 #include <phantomdb/value/type.hpp>
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace phantomdb::formats::parquet {
@@ -30,12 +31,17 @@ class format_chooser {
 public:
     explicit format_chooser(sql_type type);
 
-    /// Returns whether `observe` must see all values of the column before `choose` is called.
+    /// Returns whether `choose` can be called only after all values of the column. Otherwise, they affect only the remark.
     bool depends_on_values() const { return depends_on_values_; }
-    void observe(datum value);
+    /// The caller passes each value that is not NULL.
+    void observe(datum value) {
+        if (is_list_) observe_array(value.t);
+        else if (can_be_unusual_) observe_scalar(value);
+    }
     column_format choose() const;
 
 private:
+    void observe_array(std::string_view bytes);
     void observe_scalar(datum value);
     void observe_number(numeric number);
     column_format choose_scalar() const;
@@ -45,6 +51,7 @@ private:
     bool is_list_;
     sql_type scalar_;
     bool depends_on_values_;
+    bool can_be_unusual_;  ///< If it is false, no scalar affects the format.
     bool has_unusual_array_ = false;
     bool has_unusual_scalar_ = false;
     int integer_digits_ = 0;

@@ -47,6 +47,19 @@ bool fits_parquet_interval(interval span) {
            std::in_range<std::uint32_t>(span.microseconds / 1000);
 }
 
+bool has_infinity(type_id type) {
+    return type == type_id::date || type == type_id::timestamp || type == type_id::timestamptz;
+}
+
+bool is_usual_scalar(type_id type, datum value) {
+    switch (type) {
+        case type_id::numeric: return value.n.is_finite();
+        case type_id::interval: return fits_parquet_interval(value.v);
+        case type_id::date: return is_finite_date(value.i);
+        default: return is_finite_timestamp(value.i);
+    }
+}
+
 std::int32_t stored_date(std::int64_t days) {
     if (!is_finite_date(days)) return days > 0 ? stored_infinite_date : -stored_infinite_date;
     return static_cast<std::int32_t>(days - unix_epoch_days);
@@ -115,22 +128,22 @@ format_chooser::format_chooser(sql_type type)
       is_list_(is_array(type.id) && !is_catalog_vector(type.id)),
       scalar_(is_list_ ? element_of(type) : type),
       depends_on_values_(is_list_ || type.id == type_id::interval ||
-                         (type.id == type_id::numeric && !is_declared_decimal(type))) {}
+                         (type.id == type_id::numeric && !is_declared_decimal(type))),
+      can_be_unusual_(has_infinity(scalar_.id) || scalar_.id == type_id::interval ||
+                      (scalar_.id == type_id::numeric && depends_on_values_)) {}
 
-void format_chooser::observe(datum value) {
-    if (!is_list_) return observe_scalar(value);
-    array_value const array(value.t);
+void format_chooser::observe_array(std::string_view bytes) {
+    array_value const array(bytes);
     if (array.dimensions() > 1 || (array.dimensions() == 1 && array.dimension(0).first != 1)) has_unusual_array_ = true;
-    if (scalar_.id != type_id::numeric && scalar_.id != type_id::interval) return;
+    if (!can_be_unusual_) return;
     for (std::size_t i = 0; i < array.size(); ++i) {
         if (nullable_datum const element = array[i]; !element.null) observe_scalar(element.value);
     }
 }
 
 void format_chooser::observe_scalar(datum value) {
-    bool const is_interval = scalar_.id == type_id::interval;
-    if (is_interval ? !fits_parquet_interval(value.v) : !value.n.is_finite()) has_unusual_scalar_ = true;
-    else if (!is_interval) observe_number(value.n);
+    if (!is_usual_scalar(scalar_.id, value)) has_unusual_scalar_ = true;
+    else if (scalar_.id == type_id::numeric) observe_number(value.n);
 }
 
 void format_chooser::observe_number(numeric number) {
@@ -148,6 +161,12 @@ column_format format_chooser::choose() const {
         return text_format(type_, "it has an array with several dimensions or a lower bound other than 1");
     column_format format = choose_scalar();
     format.is_list = is_list_;
+    if (format.logical.type == logical_type::interval)
+        format.remark =
+            "has the type INTERVAL, which pyarrow reads as bytes and Polars refuses; for those, cast it to text";
+    if (has_unusual_scalar_ && has_infinity(scalar_.id))
+        format.remark =
+            "has infinite values, which PhantomDB and DuckDB recognize but other programs read as distant dates";
     return format;
 }
 
@@ -157,9 +176,8 @@ column_format format_chooser::choose_scalar() const {
         case type_id::boolean: return scalar_format(scalar_, boolean);
         case type_id::int2: return scalar_format(scalar_, int32, {.type = logical_type::integer, .bits = 16});
         case type_id::int4: return scalar_format(scalar_, int32);
-        case type_id::int8: return scalar_format(scalar_, int64);
-        case type_id::oid:
-            return scalar_format(scalar_, int32, {.type = logical_type::integer, .bits = 32, .is_signed = false});
+        case type_id::int8:
+        case type_id::oid: return scalar_format(scalar_, int64);
         case type_id::numeric: return choose_decimal();
         case type_id::float4: return scalar_format(scalar_, float32);
         case type_id::float8: return scalar_format(scalar_, float64);

@@ -80,7 +80,7 @@ page_fit expand_raw_lz4_page(std::string_view input, std::span<char> out) {
 bool expand_hadoop_frames(std::string_view input, std::span<char> out) {
     auto const take_size = [&](std::size_t& size) {
         if (input.size() < 4) return false;
-        size = __builtin_bswap32(load<std::uint32_t>(input.data()));
+        size = __builtin_bswap32(load<std::uint32_t>(input));
         input.remove_prefix(4);
         return true;
     };

@@ -50,7 +50,7 @@ numeric long_decimal_from_bytes(std::string_view bytes, int precision, int scale
     // A byte holds more than two digits. Checking this first bounds the quadratic work.
     if (bytes.size() > sizeof(int128) + static_cast<std::size_t>(precision) / 2)
         throw_decimal_overflow(precision, scale);
-    bool const is_negative = load<std::int8_t>(bytes.data()) < 0;
+    bool const is_negative = load<std::int8_t>(bytes) < 0;
     std::string magnitude(bytes);
     if (is_negative) negate_big_endian(magnitude);
     std::string const digits = big_endian_digits(std::move(magnitude));
@@ -101,10 +101,10 @@ numeric decimal_from_integer(int128 unscaled, int precision, int scale, arena& m
 
 numeric decimal_from_bytes(std::string_view bytes, int precision, int scale, arena& memory) {
     if (bytes.empty()) throw_damaged("a decimal has no bytes");
-    auto const repeats_sign = [&] { return load<std::int8_t>(&bytes[0]) == load<std::int8_t>(&bytes[1]) >> 7; };
+    auto const repeats_sign = [&] { return load<std::int8_t>(bytes, 0) == load<std::int8_t>(bytes, 1) >> 7; };
     while (bytes.size() > sizeof(int128) && repeats_sign()) bytes.remove_prefix(1);
     if (bytes.size() > sizeof(int128)) return long_decimal_from_bytes(bytes, precision, scale, memory);
-    uint128 bits = load<std::int8_t>(bytes.data()) < 0 ? ~uint128{0} : 0;
+    uint128 bits = load<std::int8_t>(bytes) < 0 ? ~uint128{0} : 0;
     for (char const byte : bytes) bits = bits << 8 | static_cast<unsigned char>(byte);
     return decimal_from_integer(static_cast<int128>(bits), precision, scale, memory);
 }

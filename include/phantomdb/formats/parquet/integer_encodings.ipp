@@ -15,10 +15,10 @@ std::uint64_t packed_bits_at(std::string_view bytes, std::uint64_t bit, unsigned
     auto const first = static_cast<std::size_t>(bit / 8);
     auto const shift = static_cast<unsigned>(bit % 8);
     std::uint64_t word = 0;
-    if (first + 8 <= bytes.size()) word = load<std::uint64_t>(bytes.data() + first);
+    if (first + 8 <= bytes.size()) word = load<std::uint64_t>(bytes, first);
     else std::memcpy(&word, bytes.data() + first, bytes.size() - first);
     word >>= shift;
-    if (shift + width > 64) word |= std::uint64_t{load<std::uint8_t>(bytes.data() + first + 8)} << (64 - shift);
+    if (shift + width > 64) word |= std::uint64_t{load<std::uint8_t>(bytes, first + 8)} << (64 - shift);
     return word & (~std::uint64_t{0} >> (64 - width));
 }
 
@@ -30,7 +30,7 @@ void unpack_run(std::string_view bytes, std::uint64_t bit, unsigned width, std::
     }
     std::uint64_t const mask = (std::uint64_t{1} << width) - 1;
     for (std::uint32_t& value : out) {
-        value = static_cast<std::uint32_t>(load<std::uint64_t>(bytes.data() + bit / 8) >> (bit % 8) & mask);
+        value = static_cast<std::uint32_t>(load<std::uint64_t>(bytes, bit / 8) >> (bit % 8) & mask);
         bit += width;
     }
 }
@@ -122,7 +122,7 @@ void level_decoder::read(std::span<std::uint32_t> out) {
         for (std::uint32_t& level : out) {
             level = 0;
             for (std::size_t const end = bit_ + width; bit_ < end; ++bit_)
-                level = level << 1 | (load<std::uint8_t>(&bytes_[bit_ / 8]) >> (7 - bit_ % 8) & 1u);
+                level = level << 1 | (load<std::uint8_t>(bytes_, bit_ / 8) >> (7 - bit_ % 8) & 1u);
         }
     } else {
         runs_.read(out);
@@ -152,7 +152,7 @@ void delta_decoder::start_miniblock() {
         min_delta_ = static_cast<std::uint64_t>(in_.zigzag());
         widths_ = in_.take(miniblock_count_);
     }
-    width_ = load<std::uint8_t>(widths_.data());
+    width_ = load<std::uint8_t>(widths_);
     widths_.remove_prefix(1);
     if (width_ > 64) throw_damaged("a page has an invalid bit width");
     miniblock_left_ = std::min(unstarted_, miniblock_size_);

@@ -39,7 +39,7 @@ private:
     int128 to_microseconds(std::int64_t count, time_unit unit);
     std::int64_t to_time(std::int64_t count);
     std::int64_t to_timestamp(std::int64_t count);
-    std::int64_t int96_to_timestamp(char const* bytes);
+    std::int64_t int96_to_timestamp(std::string_view bytes);
     interval to_duration(std::int64_t count);
 
     physical_type stored_;

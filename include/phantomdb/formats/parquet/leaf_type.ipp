@@ -81,8 +81,8 @@ std::int64_t require_timestamp_range(int128 microseconds) {
 }
 
 /// The bytes hold unsigned months, days and milliseconds.
-interval interval_from_bytes(char const* bytes) {
-    interval const span{std::int64_t{load<std::uint32_t>(bytes + 8)} * 1000, load<std::int32_t>(bytes + 4),
+interval interval_from_bytes(std::string_view bytes) {
+    interval const span{std::int64_t{load<std::uint32_t>(bytes, 8)} * 1000, load<std::int32_t>(bytes, 4),
                         load<std::int32_t>(bytes)};
     if (span.days < 0 || span.months < 0) raise(errc::datetime_field_overflow, "interval out of range");
     return span;
@@ -157,14 +157,13 @@ void leaf_type::convert(std::span<datum> values, arena& memory) {
         case logical_type::time: return replace_each([this](datum value) { return to_time(value.i); });
         case logical_type::timestamp: return replace_each([this](datum value) { return to_timestamp(value.i); });
         case logical_type::duration: return replace_each([this](datum value) { return to_duration(value.i); });
-        case logical_type::interval:
-            return replace_each([](datum value) { return interval_from_bytes(value.t.data()); });
-        case logical_type::uuid: return replace_each([](datum value) { return load<uuid>(value.t.data()); });
+        case logical_type::interval: return replace_each([](datum value) { return interval_from_bytes(value.t); });
+        case logical_type::uuid: return replace_each([](datum value) { return load<uuid>(value.t); });
         case logical_type::float16:
-            return replace_each([](datum value) { return half_to_double(load<std::uint16_t>(value.t.data())); });
+            return replace_each([](datum value) { return half_to_double(load<std::uint16_t>(value.t)); });
         default:
             if (stored_ == physical_type::int96)
-                replace_each([this](datum value) { return int96_to_timestamp(value.t.data()); });
+                replace_each([this](datum value) { return int96_to_timestamp(value.t); });
     }
 }
 
@@ -221,8 +220,8 @@ std::int64_t leaf_type::to_timestamp(std::int64_t count) {
 }
 
 /// The bytes hold the nanoseconds of the day and the Julian day.
-std::int64_t leaf_type::int96_to_timestamp(char const* bytes) {
-    int128 microseconds = int128{load<std::int32_t>(bytes + 8)} * microseconds_per_day +
+std::int64_t leaf_type::int96_to_timestamp(std::string_view bytes) {
+    int128 microseconds = int128{load<std::int32_t>(bytes, 8)} * microseconds_per_day +
                           to_microseconds(load<std::int64_t>(bytes), time_unit::nanos);
     // Spark computes this sum in 64 bits, where it wraps around after the year 287,564.
     if (microseconds < 0 && microseconds >= INT64_MIN) microseconds += int128{1} << 64;

@@ -36,8 +36,7 @@ private:
     memory_budget& budget_;
     codec compression_;
     std::uint64_t position_;
-    /// It only limits reading ahead, because old versions of parquet-mr state too small a size.
-    std::uint64_t stated_end_;
+    std::uint64_t end_;
     std::size_t charged_bytes_ = 0;
     std::string_view window_;  ///< These bytes of the file start at `position_`.
     std::string file_buffer_;

@@ -14,16 +14,17 @@ page_reader::page_reader(byte_source const& file, column_chunk const& chunk, mem
       budget_(budget),
       compression_(chunk.compression),
       position_(static_cast<std::uint64_t>(chunk.first_offset())),
-      stated_end_(position_ + static_cast<std::uint64_t>(chunk.compressed_bytes)) {}
+      end_(position_ + static_cast<std::uint64_t>(chunk.compressed_bytes)) {
+    // Old versions of parquet-mr leave the header of the dictionary page out of a chunk's size.
+    constexpr std::uint64_t uncounted_header_bytes = 100;
+    end_ = std::min(end_ + uncounted_header_bytes, file.size());
+}
 
-/// Returns the bytes from the position on. They are fewer than `least_bytes` only at the end of the file.
+/// Returns the bytes from the position on. They are fewer than `least_bytes` only at the end of the chunk.
 std::string_view page_reader::look_ahead(std::size_t least_bytes) {
     if (window_.size() >= least_bytes) return window_;
     constexpr std::uint64_t read_ahead_bytes = 16 << 10;
-    std::uint64_t const chunk_left = stated_end_ - std::min(stated_end_, position_);
-    std::uint64_t const count =
-        std::max<std::uint64_t>(least_bytes, std::min(chunk_left, least_bytes + read_ahead_bytes));
-    window_ = file_.read(position_, std::min(count, file_.size() - position_), file_buffer_);
+    window_ = file_.read(position_, std::min(end_ - position_, least_bytes + read_ahead_bytes), file_buffer_);
     return window_;
 }
 
@@ -47,7 +48,7 @@ page page_reader::next() {
     page_header const header = read_header();
     auto const stored_size = static_cast<std::size_t>(header.compressed_bytes);
     auto const size = static_cast<std::size_t>(header.uncompressed_bytes);
-    if (stored_size > file_.size() - position_) throw_damaged("a page extends past the end of the file");
+    if (stored_size > end_ - position_) throw_damaged("a page extends past its column chunk");
     if (std::max(size, stored_size) > max_page_bytes) throw_past_limit("a page of more than 1 GB");
     if (std::size_t const needed = std::max(stored_size, file_buffer_.size()) + size; needed > charged_bytes_) {
         budget_.charge(needed - charged_bytes_);

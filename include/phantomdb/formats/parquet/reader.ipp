@@ -29,15 +29,17 @@ file_metadata read_footer(byte_source const& file) {
         throw error(errc::bad_copy_file_format, "the Parquet file is truncated: it has no footer")
             .with_hint("Check that the file was written or copied completely.");
     }
-    auto const length = load<std::uint32_t>(tail.data());
+    auto const length = load<std::uint32_t>(tail);
     if (length > file.size() - tail_size - magic.size()) throw_damaged("its footer is longer than the file");
     file_metadata metadata = parse_footer(file.read(file.size() - tail_size - length, length, buffer));
     annotate_arrow_durations(metadata);
     return metadata;
 }
 
-void check_row_group(row_group const& group, std::vector<leaf_column> const& leaves, std::uint64_t file_size) {
+/// Returns the bytes of the group's chunks.
+std::uint64_t check_row_group(row_group const& group, std::vector<leaf_column> const& leaves, std::uint64_t file_size) {
     if (group.chunks.size() != leaves.size()) throw_damaged("a row group has other columns than the schema");
+    std::uint64_t bytes = 0;
     for (std::size_t i = 0; i < leaves.size(); ++i) {
         column_chunk const& chunk = group.chunks[i];
         if (chunk.type != leaves[i].type.stored()) throw_damaged("a column chunk has another type than the schema");
@@ -47,7 +49,9 @@ void check_row_group(row_group const& group, std::vector<leaf_column> const& lea
         auto const offset = static_cast<std::uint64_t>(chunk.first_offset());
         if (offset > file_size || static_cast<std::uint64_t>(chunk.compressed_bytes) > file_size - offset)
             throw_damaged("a column chunk extends past the end of the file");
+        bytes += static_cast<std::uint64_t>(chunk.compressed_bytes);
     }
+    return bytes;
 }
 
 class parquet_table_reader final : public table_reader {
@@ -55,10 +59,14 @@ public:
     explicit parquet_table_reader(std::shared_ptr<byte_source const> file) : file_(std::move(file)) {
         file_metadata metadata = read_footer(*file_);
         schema_ = interpret_schema(metadata);
+        std::uint64_t const file_size = file_->size();
+        std::uint64_t chunk_bytes = 0;
         for (row_group& group : metadata.row_groups) {
             // Some writers give an empty row group no chunks.
             if (group.row_count == 0 && group.chunks.empty()) continue;
-            check_row_group(group, schema_.leaves, file_->size());
+            chunk_bytes += check_row_group(group, schema_.leaves, file_size);
+            // Chunks that share their pages would make the work quadratic in the size of the file.
+            if (chunk_bytes > file_size) throw_damaged("its column chunks overlap");
             row_count_ += static_cast<std::uint64_t>(group.row_count);
             if (group.row_count > 0) groups_.push_back(std::move(group));
         }

@@ -48,7 +48,8 @@ inline nullable_datum take_buffered(byte_cursor& buffer, physical storage) {
         case physical::numeric: break;
     }
     auto const number = buffer.number<numeric>();
-    return datum{number.is_long() ? number.with_digits(buffer.take(number.digit_count()).data()) : number};
+    if (!number.is_long()) return datum{number};
+    return datum{numeric::borrowing(number.is_negative(), buffer.take(number.digit_count()), number.scale())};
 }
 
 }  // namespace phantomdb::formats::parquet

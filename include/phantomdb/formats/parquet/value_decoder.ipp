@@ -12,21 +12,18 @@ namespace phantomdb::formats::parquet {
 namespace {
 
 template <class Stored, class Wide>
-void load_plain_numbers(char const* bytes, std::span<datum> out) {
-    for (datum& value : out) {
-        value = datum{static_cast<Wide>(load<Stored>(bytes))};
-        bytes += sizeof(Stored);
-    }
+void load_plain_numbers(std::string_view bytes, std::span<datum> out) {
+    for (std::size_t i = 0; i < out.size(); ++i) out[i] = static_cast<Wide>(load<Stored>(bytes, i * sizeof(Stored)));
 }
 
-void load_fixed_width_values(physical_type type, std::size_t width, char const* bytes, std::span<datum> out) {
+void load_fixed_width_values(physical_type type, std::size_t width, std::string_view bytes, std::span<datum> out) {
     switch (type) {
         case physical_type::int32: return load_plain_numbers<std::int32_t, std::int64_t>(bytes, out);
         case physical_type::int64: return load_plain_numbers<std::int64_t, std::int64_t>(bytes, out);
         case physical_type::float32: return load_plain_numbers<float, double>(bytes, out);
         case physical_type::float64: return load_plain_numbers<double, double>(bytes, out);
         default:
-            for (std::size_t i = 0; i < out.size(); ++i) out[i] = std::string_view(bytes + i * width, width);
+            for (std::size_t i = 0; i < out.size(); ++i) out[i] = bytes.substr(i * width, width);
     }
 }
 
@@ -45,7 +42,7 @@ public:
         } else if (type_ == physical_type::bytes) {
             for (datum& value : out) value = in_.take_with_length();
         } else {
-            load_fixed_width_values(type_, width_, in_.take(out.size() * width_).data(), out);
+            load_fixed_width_values(type_, width_, in_.take(out.size() * width_), out);
         }
         return out.size();
     }
@@ -91,7 +88,7 @@ public:
             for (std::size_t i = 0; i < out.size(); ++i) joined[i * width + byte] = stream[i];
         }
         next_ += out.size();
-        load_fixed_width_values(type_, width_, joined, out);
+        load_fixed_width_values(type_, width_, joined_, out);
         return out.size();
     }
 

@@ -33,7 +33,7 @@ public:
     /// Writes the remaining rows and the footer. Call it once.
     void finish();
 
-    /// After `finish`, returns a sentence for each column that was renamed or did not get its usual Parquet type.
+    /// After `finish`, returns a sentence for each column that was renamed, or that other programs may read unexpectedly.
     std::vector<std::string> const& notes() const;
 
 private:

@@ -40,7 +40,7 @@ public:
         std::size_t buffered_bytes = 0;
         for (std::size_t i = 0; i < row.size(); ++i) {
             output_column& column = columns_[i];
-            if (column.chooser.depends_on_values() && !row[i].null) column.chooser.observe(row[i].value);
+            if (!row[i].null) column.chooser.observe(row[i].value);
             parquet::append_buffered(column.buffer, column.storage, row[i]);
             buffered_bytes += column.buffer.size();
         }
