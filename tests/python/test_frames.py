@@ -89,6 +89,8 @@ class Frames(places.Anywhere):
         table = self.table("select nullif(i, 5000) i, repeat('x', i % 7) s, i % 3 = 0 b, i / 8.0 n from generate_series(1, 9000) i")
         self.assertEqual(table["i"].to_pylist(), [None if i == 5000 else i for i in range(1, 9001)])
         self.assertEqual(table["n"].to_pylist(), [Decimal(i) / 8 for i in range(1, 9001)])
+        wide = self.table("select repeat(i::text, 300) s from generate_series(1, 9000) i")  # Its buffer grows to 16 MB.
+        self.assertTrue(wide["s"].to_pylist() == [str(i) * 300 for i in range(1, 9001)])
         self.assertEqual(self.table("select from generate_series(1, 3)").num_rows, 3)
 
     def test_pandas_and_polars(self) -> None:

@@ -55,6 +55,10 @@ FAILURES: list[tuple[type[Exception], str, Any]] = [
     (errors.ProgrammingError, "select %s", [object()]),
     (UnicodeEncodeError, "select %s", ["\ud800"]),
     (TypeError, "select %s", "a"),
+    (TypeError, "select %s", {"a": 1}),
+    (TypeError, "select %(a)s", [1]),
+    (errors.ProgrammingError, "select %s, %(a)s", {"a": 1}),
+    (errors.ProgrammingError, "select 1", [1]),
 ]
 DIAGNOSTICS = [name for name in dir(errors.Diagnostic) if not name.startswith("_")]
 
@@ -99,6 +103,7 @@ class Statements(places.Anywhere):
         self.assertEqual(self.db.query("select '100%%s', %s;", ["a;b"]), [("100%s", "a;b")])
         self.assertEqual(self.db.query("select 7 %% 4", []), [(3,)])
         self.assertEqual(self.db.query(sql.SQL("select {} as {}").format("it's", sql.Identifier("a b"))), [("it's",)])
+        self.assertEqual(self.db.query("select %(b)s, %(a)s, %(b)s + 1", {"a": 1, "b": 2, "unused": 3}), [(2, 1, 3)])
         self.assertEqual(self.db.query(b"select %s", params=[1]), [(1,)])
 
     def test_errors_are_those_of_psycopg(self) -> None:

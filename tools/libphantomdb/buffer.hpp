@@ -1,16 +1,13 @@
 /// @file Defines `buffer`, the memory of a result's column.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
-#include <cstdlib>
-#include <new>
 #include <utility>
 
 namespace phantomdb::c_api {
 
-/// Growing bytes, aligned for any value. Unlike a vector, it does not initialize them, and grows by `realloc`, which
-/// moves large blocks without copying.
+/// Growing bytes, aligned for any value. Unlike a vector, it does not initialize them. A large buffer is a mapping
+/// of its own, which grows without copying and may use huge pages.
 class buffer {
 public:
     buffer() = default;
@@ -19,7 +16,7 @@ public:
           size_(std::exchange(other.size_, 0)),
           capacity_(std::exchange(other.capacity_, 0)) {}
     buffer& operator=(buffer&&) = delete;
-    ~buffer() { std::free(bytes_); }
+    ~buffer();
 
     /// Appends `count` uninitialized values, and returns the first. The result is never null.
     template <class T>
@@ -39,13 +36,7 @@ public:
     void clear() { size_ = 0; }
 
 private:
-    void grow(std::size_t least) {
-        std::size_t const capacity = std::max(least + 64, 2 * capacity_);
-        void* const moved = std::realloc(bytes_, capacity);
-        if (moved == nullptr) throw std::bad_alloc();
-        bytes_ = static_cast<char*>(moved);
-        capacity_ = capacity;
-    }
+    void grow(std::size_t least);
 
     char* bytes_ = nullptr;
     std::size_t size_ = 0, capacity_ = 0;

@@ -48,14 +48,41 @@ void append_numbers(buffer& values, datum const* cells, std::uint8_t const* is_n
     }
 }
 
-template <class TextOf>
-void append_strings(stored_column& column, std::uint8_t const* is_null, std::size_t count, TextOf const& text_of) {
+/// Copies a string. Most are short, and two overlapping moves cost less than a call.
+void copy_string(char* target, std::string_view text) {
+    std::size_t const size = text.size();
+    if (size >= 8 && size <= 16) {
+        std::memcpy(target, text.data(), 8);
+        std::memcpy(target + size - 8, text.data() + size - 8, 8);
+    } else if (size != 0) {
+        std::memcpy(target, text.data(), size);
+    }
+}
+
+void append_strings(stored_column& column, datum const* cells, std::uint8_t const* is_null, std::size_t count) {
     auto* const ends = column.values.extend<std::int64_t>(count);
+    std::size_t const start = column.bytes.size();
+    std::size_t end = start;
     for (std::size_t row = 0; row < count; ++row) {
-        if (is_null == nullptr || is_null[row] == 0) {
-            std::string_view const text = text_of(row);
-            if (!text.empty()) std::memcpy(column.bytes.extend<char>(text.size()), text.data(), text.size());
-        }
+        if (is_null == nullptr || is_null[row] == 0) end += cells[row].t.size();
+        ends[row] = static_cast<std::int64_t>(end);
+    }
+    char* target = column.bytes.extend<char>(end - start);
+    for (std::size_t row = 0; row < count; ++row) {
+        if (is_null != nullptr && is_null[row] != 0) continue;
+        copy_string(target, cells[row].t);
+        target += cells[row].t.size();
+    }
+}
+
+void append_printed(stored_column& column, datum const* cells, std::uint8_t const* is_null, std::size_t count,
+                    format_settings const& formats) {
+    auto* const ends = column.values.extend<std::int64_t>(count);
+    std::string text;
+    for (std::size_t row = 0; row < count; ++row) {
+        text.clear();
+        if (is_null == nullptr || is_null[row] == 0) append_text(text, column.type, cells[row], formats);
+        copy_string(column.bytes.extend<char>(text.size()), text);
         ends[row] = static_cast<std::int64_t>(column.bytes.size());
     }
 }
@@ -101,16 +128,8 @@ void stored_column::append(datum const* cells, std::uint8_t const* is_null, std:
         case column_layout::int64: return append_numbers<std::int64_t>(values, cells, is_null, count);
         case column_layout::float32: return append_numbers<float>(values, cells, is_null, count);
         case column_layout::float64: return append_numbers<double>(values, cells, is_null, count);
-        case column_layout::bytes:
-            return append_strings(*this, is_null, count, [&](std::size_t row) { return cells[row].t; });
-        case column_layout::printed: {
-            std::string text;
-            return append_strings(*this, is_null, count, [&](std::size_t row) {
-                text.clear();
-                append_text(text, type, cells[row], formats);
-                return std::string_view(text);
-            });
-        }
+        case column_layout::bytes: return append_strings(*this, cells, is_null, count);
+        case column_layout::printed: return append_printed(*this, cells, is_null, count, formats);
         case column_layout::datums: {
             auto* const copies = values.extend<datum>(count);
             for (std::size_t row = 0; row < count; ++row)

@@ -1,10 +1,10 @@
 #include "runner.hpp"
 
 #include "engine.hpp"
+#include "parameters.hpp"
 #include "rows.hpp"
 
 #include <array>
-#include <cstring>
 #include <new>
 #include <utility>
 
@@ -16,7 +16,7 @@ struct runner_object {
     engine_object* engine;
     PyTypeObject* result_type;
     PyObject* hooks;
-    /// `texts[sql]` is None or a pair: the text for the engine, and the number of its placeholders.
+    /// `texts[sql]` is None or a pair: the text for the engine, and the keys of its parameters.
     PyObject *texts_with_parameters, *texts_without_parameters;
     PyObject* contexts;
     double default_seconds;
@@ -24,50 +24,6 @@ struct runner_object {
 };
 
 runner_object& runner_of(PyObject* self) { return *reinterpret_cast<runner_object*>(self); }
-
-std::string_view bytes_view(PyObject* bytes) {
-    char* data = nullptr;
-    Py_ssize_t size = 0;
-    if (PyBytes_AsStringAndSize(bytes, &data, &size) != 0) return {};
-    return {data, static_cast<std::size_t>(size)};
-}
-
-/// Passes `object` with the type that psycopg gives it. Returns false if psycopg has to convert it.
-bool convert_parameter(PyObject* object, phantomdb_parameter& parameter, std::uint32_t& oid) {
-    constexpr std::uint32_t bool_oid = 16, bytea_oid = 17, int8_oid = 20, int2_oid = 21, int4_oid = 23,
-                            float8_oid = 701;
-    parameter = {};
-    oid = 0;
-    if (PyLong_CheckExact(object)) {
-        int overflow = 0;
-        std::int64_t const number = PyLong_AsLongLongAndOverflow(object, &overflow);
-        parameter.form = PHANTOMDB_INTEGER;
-        parameter.integer = number;
-        oid = std::in_range<std::int16_t>(number)   ? int2_oid
-              : std::in_range<std::int32_t>(number) ? int4_oid
-                                                    : int8_oid;
-        return overflow == 0;
-    }
-    if (PyUnicode_CheckExact(object)) {
-        Py_ssize_t size = 0;
-        char const* const text = PyUnicode_AsUTF8AndSize(object, &size);
-        if (text == nullptr) PyErr_Clear();
-        parameter = {PHANTOMDB_TEXT, 0, 0, text, static_cast<std::size_t>(size)};
-        return text != nullptr && std::memchr(text, 0, parameter.size) == nullptr;
-    }
-    if (PyFloat_CheckExact(object)) {
-        parameter = {PHANTOMDB_REAL, 0, PyFloat_AsDouble(object), nullptr, 0};
-        oid = float8_oid;
-    } else if (PyBool_Check(object)) {
-        parameter = {PHANTOMDB_BOOLEAN, object == Py_True ? 1 : 0, 0, nullptr, 0};
-        oid = bool_oid;
-    } else if (PyBytes_CheckExact(object)) {
-        std::string_view const bytes = bytes_view(object);
-        parameter = {PHANTOMDB_BINARY, 0, 0, bytes.data(), bytes.size()};
-        oid = bytea_oid;
-    }
-    return oid != 0 || object == Py_None;
-}
 
 /// Runs `statement`, which stands for `sql` with `parameters`. The engine must be open.
 PyObject* run_request(runner_object& runner, request statement, PyObject* sql, PyObject* parameters) {
@@ -95,37 +51,57 @@ PyObject* run_request(runner_object& runner, request statement, PyObject* sql, P
                                answer.was_stopped ? 1 : 0, answer.seconds_left);
 }
 
-/// Returns false if the statement needs the hooks. Otherwise sets `outcome` to its result, or to null with an exception.
-bool run_if_simple(runner_object& runner, PyObject* sql, PyObject* parameters, PyObject*& outcome) {
-    constexpr std::size_t most_parameters = 32;
+/// Returns whether `parameters` has a value for each of the `keys`, which are either positions or names.
+bool has_parameters_for(PyObject* keys, PyObject* parameters) {
+    Py_ssize_t const count = PyTuple_Size(keys);
+    if (count == 0) return parameters == Py_None || PyObject_Size(parameters) == 0;
+    if (std::cmp_greater(count, parameter_list::capacity)) return false;
+    if (PyLong_CheckExact(PyTuple_GetItem(keys, 0)))
+        return !PyDict_CheckExact(parameters) && PyObject_Size(parameters) == count;
+    for (Py_ssize_t i = 0; i < count; ++i) {
+        if (!PyDict_CheckExact(parameters) || PyDict_GetItem(parameters, PyTuple_GetItem(keys, i)) == nullptr)
+            return false;
+    }
+    return true;
+}
+
+/// Returns false if the statement needs `hooks.execute`. Otherwise sets `outcome` to its result, or to null with an
+/// exception.
+bool run_if_simple(runner_object& runner, PyObject* sql, PyObject* parameters, double seconds, PyObject*& outcome) {
     bool const has_parameters = parameters != Py_None;
     if (!PyUnicode_CheckExact(sql)) return false;
-    if (has_parameters && !PyTuple_CheckExact(parameters) && !PyList_CheckExact(parameters)) return false;
+    if (has_parameters && !PyTuple_CheckExact(parameters) && !PyList_CheckExact(parameters) &&
+        !PyDict_CheckExact(parameters))
+        return false;
     outcome = nullptr;
     PyObject* const texts = has_parameters ? runner.texts_with_parameters : runner.texts_without_parameters;
     PyObject* const known = PyDict_GetItemWithError(texts, sql);
     reference const entry(known != nullptr ? new_reference(known) : PyObject_GetItem(texts, sql));
     if (!entry) return true;
     if (entry.get() == Py_None) return false;
-    // The tuple keeps the values alive, even if another thread changes the list.
-    reference const values(has_parameters ? PySequence_Tuple(parameters) : PyTuple_New(0));
-    if (!values) return true;
-    auto const count = static_cast<std::size_t>(PyTuple_Size(values.get()));
-    if (count > most_parameters || count != PyLong_AsSize_t(PyTuple_GetItem(entry.get(), 1))) return false;
+    PyObject* const keys = PyTuple_GetItem(entry.get(), 1);
+    if (!has_parameters_for(keys, parameters)) return false;
 
-    std::array<phantomdb_parameter, most_parameters> converted;
-    std::array<std::uint32_t, most_parameters> types;
-    for (std::size_t i = 0; i < count; ++i) {
-        if (!convert_parameter(PyTuple_GetItem(values.get(), static_cast<Py_ssize_t>(i)), converted[i], types[i]))
-            return false;
+    parameter_list converted;
+    for (Py_ssize_t i = 0, count = PyTuple_Size(keys); i < count; ++i) {
+        reference const value(PyTuple_CheckExact(parameters) ? PySequence_GetItem(parameters, i)
+                                                             : PyObject_GetItem(parameters, PyTuple_GetItem(keys, i)));
+        if (!value || !converted.add(value.get(), runner.hooks)) return true;
     }
     if (!runner.engine->sessions) return false;
-    request const statement{bytes_view(PyTuple_GetItem(entry.get(), 0)),
-                            {types.data(), count},
-                            {converted.data(), count},
-                            runner.default_seconds};
+    request const statement{bytes_view(PyTuple_GetItem(entry.get(), 0)), converted.types(), converted.values(),
+                            seconds};
     outcome = run_request(runner, statement, sql, parameters);
     return true;
+}
+
+/// Returns the value of `deadline` if that is the only keyword argument and a number, and otherwise 0.
+double deadline_of(PyObject* names, PyObject* const* values) {
+    if (PyTuple_Size(names) != 1 || PyUnicode_CompareWithASCIIString(PyTuple_GetItem(names, 0), "deadline") != 0)
+        return 0;
+    if (PyFloat_CheckExact(values[0])) return PyFloat_AsDouble(values[0]);
+    int overflow = 0;
+    return PyLong_CheckExact(values[0]) ? static_cast<double>(PyLong_AsLongLongAndOverflow(values[0], &overflow)) : 0;
 }
 
 PyObject* execute_by_hook(runner_object& runner, PyObject* const* arguments, Py_ssize_t count, PyObject* names) {
@@ -141,8 +117,9 @@ PyObject* execute_by_hook(runner_object& runner, PyObject* const* arguments, Py_
 
 PyObject* runner_execute(PyObject* self, PyObject* const* arguments, Py_ssize_t count, PyObject* names) {
     PyObject* outcome = nullptr;
-    if (names == nullptr && (count == 1 || count == 2) &&
-        run_if_simple(runner_of(self), arguments[0], count == 2 ? arguments[1] : Py_None, outcome))
+    double const seconds = names == nullptr ? runner_of(self).default_seconds : deadline_of(names, arguments + count);
+    if (seconds > 0 && (count == 1 || count == 2) &&
+        run_if_simple(runner_of(self), arguments[0], count == 2 ? arguments[1] : Py_None, seconds, outcome))
         return outcome;
     return execute_by_hook(runner_of(self), arguments, count, names);
 }
@@ -170,13 +147,7 @@ PyObject* runner_run(PyObject* self, PyObject* arguments) {
         return PyErr_NoMemory();
     }
     for (std::size_t i = 0; i < count; ++i) {
-        int is_binary = 0;
-        char const* bytes = nullptr;
-        Py_ssize_t size = 0;
-        PyObject* const triple = PyTuple_GetItem(dumped, static_cast<Py_ssize_t>(i));
-        if (PyArg_ParseTuple(triple, "Ipz#", &types[i], &is_binary, &bytes, &size) == 0) return nullptr;
-        int const form = bytes == nullptr ? PHANTOMDB_NULL : is_binary != 0 ? PHANTOMDB_BINARY : PHANTOMDB_TEXT;
-        converted[i] = {form, 0, 0, bytes, static_cast<std::size_t>(size)};
+        if (!read_dumped(PyTuple_GetItem(dumped, static_cast<Py_ssize_t>(i)), converted[i], types[i])) return nullptr;
     }
     if (!runner_of(self).engine->sessions) Py_RETURN_NONE;
     return run_request(runner_of(self), {bytes_view(text), types, converted, seconds}, sql, parameters);

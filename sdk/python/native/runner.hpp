@@ -1,7 +1,7 @@
 /// @file Defines the Python type `Runner`, which has `execute` and `query` for an embedded database.
 ///
-/// A statement with parameters of the commonest types runs here without any Python code. All others go to the hooks,
-/// which _direct.py defines.
+/// A query with parameters of the commonest types runs here without any Python code. All others need the hooks, which
+/// _direct.py defines.
 #pragma once
 
 #include "python.hpp"

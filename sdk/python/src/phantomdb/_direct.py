@@ -1,7 +1,8 @@
 """`execute` and `query` of an embedded database, on the calling thread and without the socket.
 
-1. `_native.Runner` runs a query whose parameters are integers, floats, booleans, strings, bytes or None by itself.
-2. For other parameters it calls `_Hooks.execute`, which lets psycopg convert them and then calls the runner again.
+1. `_native.Runner` runs a query by itself. It converts integers, floats, booleans, strings, bytes and None, and calls
+   `_Hooks.dump` for other parameters.
+2. For composed SQL and unusual placeholders it calls `_Hooks.execute`, which lets psycopg convert the whole query.
 3. Scripts, DDL, transaction options and all retries go through the pool, as they do for a server.
 """
 
@@ -36,8 +37,12 @@ _NATIVE_PARAMETERS = (int, float, bool, str, bytes, type(None))
 _NATIVE_COLUMNS = ("bool", "int2", "int4", "int8", "oid", "float8", "text", "varchar", "bpchar", "name", "bytea")
 
 _QUERY = re.compile(r"(?:select|insert|update|delete|merge|with|values|table)\b", re.IGNORECASE)
+_AUTO = PyFormat.AUTO
 _LONGEST_TEXT = 1 << 16
 _MOST_TEXTS = 512
+_PLACEHOLDER = re.compile(r"%(?:\(([^)]+)\))?(.?)", re.DOTALL)
+
+_Text = tuple[bytes, tuple[int | str, ...]]
 
 
 class DirectResult(_native.Rows, Result):
@@ -64,7 +69,7 @@ def bypass_pool(database: Database, embedded: Embedded, options: dict[str, Any])
 
 def _has_default_adapters() -> bool:
     def adapters_of(adapters: psycopg.adapt.AdaptersMap) -> list[object]:
-        dumpers = [adapters.get_dumper(kind, PyFormat.AUTO) for kind in _NATIVE_PARAMETERS]
+        dumpers = [adapters.get_dumper(kind, _AUTO) for kind in _NATIVE_PARAMETERS]
         return [*dumpers, *(adapters.get_loader(adapters.types[name].oid, pq.Format.TEXT) for name in _NATIVE_COLUMNS)]
 
     return adapters_of(psycopg.adapters) == adapters_of(default_adapters())
@@ -77,13 +82,13 @@ def _is_single_query(text: str) -> bool:
     return _QUERY.match(text, _statements.first_word_offset(text)) is not None
 
 
-class _Texts(dict[str, tuple[bytes, int] | None]):
-    """For each query that the runner can run by itself, the text for the engine and the number of its placeholders."""
+class _Texts(dict[str, _Text | None]):
+    """For each query that the runner can run by itself, the text for the engine and the keys of its parameters."""
 
     def __init__(self, *, has_parameters: bool) -> None:
         self._has_parameters = has_parameters
 
-    def __missing__(self, sql: str) -> tuple[bytes, int] | None:
+    def __missing__(self, sql: str) -> _Text | None:
         if len(sql) > _LONGEST_TEXT:
             return None
         if len(self) >= _MOST_TEXTS:
@@ -91,21 +96,28 @@ class _Texts(dict[str, tuple[bytes, int] | None]):
         self[sql] = entry = self._translate(sql) if _is_single_query(sql) else None
         return entry
 
-    def _translate(self, sql: str) -> tuple[bytes, int] | None:
+    def _translate(self, sql: str) -> _Text | None:
         if not self._has_parameters:
-            return sql.encode(), 0
-        placeholders = [found for found in re.findall("%.?", sql, re.DOTALL) if found != "%%"]
-        if any(placeholder != "%s" for placeholder in placeholders):
+            return sql.encode(), ()
+        placeholders = [found for found in _PLACEHOLDER.findall(sql) if found != ("", "%")]
+        if any(letter != "s" for _, letter in placeholders):
             return None
+        names = dict.fromkeys(name for name, _ in placeholders if name)
         query = PostgresQuery(Transformer())
-        query.convert(sql, [None] * len(placeholders))
-        return query.query, len(placeholders)
+        query.convert(sql, names or [None] * len(placeholders))  # It rejects a mix of both kinds.
+        return query.query, tuple(names or range(len(placeholders)))
 
 
 class _Hooks:
     def __init__(self, backend: PoolBackend, contexts: Contexts, runner: _native.Runner | None) -> None:
         self._backend, self._runner = backend, runner
         self._context = contexts.initial.context
+        self._get_dumper = Transformer(self._context).get_dumper
+
+    def dump(self, value: object) -> tuple[int, int, bytes | None]:
+        dumper = self._get_dumper(value, _AUTO)
+        data = dumper.dump(value)
+        return dumper.oid, dumper.format, None if data is None else bytes(data)
 
     def execute(
         self,
