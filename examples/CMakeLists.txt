@@ -2,7 +2,7 @@
 # Where <name>.sql exists, phantomsql then runs it over the directory <name>.phantom that the program has made.
 # A file <name>.c is the same for the C API.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-if(TARGET phantomdb_c)
+if(TARGET phantomdb_c AND NOT PHANTOMDB_SANITIZE)
     enable_language(C)
     file(GLOB c_sources CONFIGURE_DEPENDS *.c)
     list(APPEND sources ${c_sources})
@@ -22,7 +22,8 @@ foreach(source IN LISTS sources)
     endif()
     add_executable(${name} ${source})
     target_link_libraries(${name} PRIVATE ${library} phantomdb_strict)
-    set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples")
+    set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples"
+                                             LINKER_LANGUAGE CXX)  # The link options are those of the C++ compiler.
     set(shell "")
     if(TARGET phantomsql AND EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sql")
         set(shell -DSHELL=$<TARGET_FILE:phantomsql>)

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import pathlib
 import re
 import shutil
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import phantomdb
 import phantomdb.dbapi
@@ -59,6 +61,34 @@ class Interfaces(places.Anywhere):
         self.assertEqual(cursor.description[0][1], dbapi.NUMBER)
         connection.close()
         self.assertRaises(dbapi.OperationalError, connection.cursor)
+
+    def test_cursors_of_the_database(self) -> None:
+        db, cursor = self.db, self.db.cursor()
+        for change in "create table pending (id int)", "insert into pending values (1)":
+            cursor.execute(change)
+            for call in lambda: db.query("select 1"), lambda: db.execute("select 1"), lambda: db.transact(print):
+                self.assertRaisesRegex(psycopg.ProgrammingError, "uncommitted", call)
+            db.commit()
+        db.cursor().execute("delete from pending")
+        with ThreadPoolExecutor(1) as other:
+            other.submit(db.commit).result()
+            self.assertEqual(other.submit(db.query, "table pending").result(), [(1,)])
+        db.rollback()
+        self.assertEqual(cursor.execute("table pending").fetchall(), [(1,)])
+        db.execute("alter table pending add name text")  # A cursor that has only read is no obstacle.
+
+        self.assertRaises(psycopg.OperationalError, cursor.execute, "select pg_terminate_backend(pg_backend_pid()), pg_sleep(60)")
+        self.assertRaises(psycopg.OperationalError, db.cursor)
+        db.rollback()
+        for ending in "close", "exception", "with":
+            with contextlib.suppress(KeyError), phantomdb.connect(db.url) as second:
+                second.cursor().execute("insert into pending values (2, %s)", [ending])
+                if ending == "close":
+                    second.close()
+                elif ending == "exception":
+                    raise KeyError
+        self.assertEqual(db.cursor().execute("select name from pending where id = 2").fetchall(), [("with",)])
+        db.rollback()
 
     def test_sqlalchemy(self) -> None:
         for location in self.new_location(), self.db:

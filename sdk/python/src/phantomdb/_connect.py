@@ -17,7 +17,7 @@ def connect(url: Location = "", **options: Any) -> Database:
     A directory is created if it does not exist. `options` are those of psycopg's `ConnectionPool`. Raises psycopg's
     error if the directory is in use or no host accepts a connection; the pool itself would only log a wrong password.
     """
-    site = _open_site(url, options)
+    site = Site.open(url, options.get("kwargs"))
     try:
         complete = pool_options(site.parameters, _lazy_if_embedded(site, options), Pool.check)
         complete.get("connection_class", Connection).connect(**complete["kwargs"]).close()
@@ -38,8 +38,10 @@ def connect(url: Location = "", **options: Any) -> Database:
 
 async def connect_async(url: Location = "", **options: Any) -> AsyncDatabase:
     """`connect` for asyncio. `options` are those of `AsyncConnectionPool`."""
-    is_embedded = server_address(url) is None
-    site = await asyncio.to_thread(_open_site, url, options) if is_embedded else _open_site(url, options)
+    if server_address(url or "") is None:  # Opening a directory may have to replay its log.
+        site = await asyncio.to_thread(Site.open, url, options.get("kwargs"))
+    else:
+        site = Site.open(url, options.get("kwargs"))
     try:
         complete = pool_options(site.parameters, options, AsyncPool.check)
         probe = await complete.get("connection_class", AsyncConnection).connect(**complete["kwargs"])
@@ -52,10 +54,6 @@ async def connect_async(url: Location = "", **options: Any) -> AsyncDatabase:
         await site.close_async()
         raise
     return AsyncDatabase(pool, site)
-
-
-def _open_site(location: Location, options: dict[str, Any]) -> Site:
-    return Site.open(location, options.get("kwargs", {}).get("dbname"))
 
 
 def _lazy_if_embedded(site: Site, options: dict[str, Any]) -> dict[str, Any]:

@@ -7,13 +7,14 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
-from psycopg import AsyncConnection, Connection
+from psycopg import AsyncConnection, Connection, Cursor
 from psycopg.abc import Params, Query
 from psycopg.rows import class_row
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
 from . import _retry, _statements
 from ._backends import AsyncPoolBackend, PoolBackend
+from ._cursors import ThreadSessions
 from ._result import Result
 from ._retry import DEADLINE, Isolation, Outcome, Run, T
 from ._site import Server, Site
@@ -80,6 +81,13 @@ class Database(_Located):
         self.pool = pool
         self._backend = PoolBackend(pool)
         self._site = site or Site.of_pool(pool)
+        self._sessions = ThreadSessions(self._site)
+        self._direct: Callable[..., Result] | None = None
+
+    def _use_directly(self, execute: Callable[..., Result], query: Callable[..., list[Any]]) -> None:
+        """Puts an embedded engine's functions in place of the methods, which saves a call."""
+        self._direct = execute
+        vars(self).update(execute=execute, query=query)
 
     def execute(
         self,
@@ -94,6 +102,9 @@ class Database(_Located):
 
         Without `params`, `sql` may have several statements, and the result is that of the last.
         """
+        self._sessions.refuse_uncommitted()
+        if self._direct is not None and isolation is None and not read_only:
+            return self._direct(sql, params, deadline=deadline)
         return _statements.execute(self._backend, sql, params, Run(deadline, isolation, read_only))
 
     def query(
@@ -121,7 +132,22 @@ class Database(_Located):
         `work` runs again after a conflict or a lost server, for `deadline` seconds in all. Raises `DeadlineExceeded`,
         `OutcomeUnknown`, `TransactionEnded`, or, after a rollback, what `work` or COMMIT raised.
         """
+        self._sessions.refuse_uncommitted()
         return _retry.transact(self._backend, work, Run(deadline, isolation, read_only))
+
+    def cursor(self, *arguments: Any, **options: Any) -> Cursor[Any]:
+        """Returns a DB-API cursor, as psycopg's `cursor` does. The cursors of one thread share a transaction."""
+        for name in "execute", "query":  # From now on, the methods must check for uncommitted changes.
+            vars(self).pop(name, None)
+        return self._sessions.cursor(*arguments, **options)
+
+    def commit(self) -> None:
+        """Commits the transaction of this thread's cursors. `execute` and `transact` commit by themselves."""
+        self._sessions.end_transaction(commits=True)
+
+    def rollback(self) -> None:
+        """Rolls back the transaction of this thread's cursors."""
+        self._sessions.end_transaction(commits=False)
 
     def outcome(self, transaction_id: str, *, deadline: float = DEADLINE) -> Outcome:
         """What became of a transaction. Servers remember for a day; after that it is "unknown"."""
@@ -143,6 +169,7 @@ class Database(_Located):
     def close(self) -> None:
         """Closes the pool. An embedded database also ends its running statements, and releases its directory."""
         try:
+            self._sessions.close()
             self.pool.close()
         finally:
             self._site.close()
@@ -150,8 +177,12 @@ class Database(_Located):
     def __enter__(self) -> Database:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, error_type: object = None, *_: object) -> None:
+        try:
+            if error_type is None and self._sessions.is_in_use:
+                self.commit()
+        finally:
+            self.close()
 
 
 class AsyncDatabase(_Located):

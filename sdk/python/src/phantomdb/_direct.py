@@ -64,7 +64,7 @@ def bypass_pool(database: Database, embedded: Embedded, options: dict[str, Any])
 
     # The hooks get a runner of their own. A reference cycle would keep the directory open after its last use.
     runner = create_runner(_Hooks(backend, contexts, create_runner(_Hooks(backend, contexts, None))))
-    vars(database).update(execute=runner.execute, query=runner.query)
+    database._use_directly(runner.execute, runner.query)
 
 
 def _has_default_adapters() -> bool:

@@ -46,7 +46,7 @@ class Embedded:
         self.dbname = dbname
         self.engine = _native.Engine(directory, dbname)
         self._lock_file = None if directory is None else os.stat(os.path.join(directory, b"lock"))
-        self._was_forked = False
+        self.was_forked = False
         self._closing = threading.RLock()
         self._listeners: list[Listener] = []
         self.folder = _create_socket_folder()
@@ -76,7 +76,7 @@ class Embedded:
         return f"postgresql://postgres@{quote(self.folder, safe='')}:5432/{quote(self.dbname, safe='')}"
 
     def require_open(self) -> None:
-        if self._was_forked:
+        if self.was_forked:
             raise PoolClosed("the database is open in the parent process: after a fork, use phantomdb.connect(db.url)")
         if not self._is_open:
             raise PoolClosed("the database is closed")
@@ -90,7 +90,7 @@ class Embedded:
 
     def close(self) -> None:
         """Ends all statements and sessions, and releases the directory."""
-        if self._was_forked:
+        if self.was_forked:
             return
         with self._closing:
             if not self._is_open:
@@ -111,7 +111,7 @@ class Embedded:
         """Runs in a forked child, which has none of the engine's threads and must not touch its files."""
         if not self._is_open:
             return
-        self._is_open, self._was_forked = False, True
+        self._is_open, self.was_forked = False, True
         self.engine.abandon()
         if self._lock_file is not None:
             _drop_descriptors_of(self._lock_file)

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import asyncio
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
+from psycopg import pq
 from psycopg.conninfo import conninfo_to_dict, make_conninfo
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
@@ -45,20 +47,20 @@ class Site:
     embedded: Embedded | None = None
 
     @staticmethod
-    def open(location: Location, dbname: str | None = None) -> Site:
-        """`dbname` selects a database of a directory. A server's address names its own."""
-        if (address := server_address(location)) is not None:
-            return Site(address, conninfo_to_dict(address))
-        embedded = Embedded(location, dbname or "postgres")
-        return Site(embedded.url, embedded.parameters, embedded)
+    def open(location: Location | None, options: Mapping[str, Any] | None = None) -> Site:
+        """Those `options` that are parameters of libpq, such as `dbname`, take precedence over the location's."""
+        keywords = {option.keyword.decode() for option in pq.Conninfo.parse(b"")}
+        extra = {name: value for name, value in (options or {}).items() if name in keywords and value is not None}
+        if (address := server_address(location or "")) is not None:
+            return Site(make_conninfo(address, **extra), {**conninfo_to_dict(address), **extra})
+        embedded = Embedded(location or "", extra.get("dbname") or "postgres")
+        return Site(embedded.url, {**embedded.parameters, **extra}, embedded)
 
     @staticmethod
     def of_pool(pool: ConnectionPool[Any] | AsyncConnectionPool[Any]) -> Site:
         """Describes a pool that the program has created itself."""
-        known = {"host", "hostaddr", "port", "user", "password", "dbname"}
-        given = pool.kwargs if isinstance(pool.kwargs, dict) else {}
         address = pool.conninfo if isinstance(pool.conninfo, str) else ""
-        return Site.open(make_conninfo(address, **{name: given[name] for name in known & given.keys()}))
+        return Site.open(server_address(address), pool.kwargs if isinstance(pool.kwargs, dict) else None)
 
     def serve(self, address: str, console: str | None) -> Server:
         if self.embedded is None:

@@ -37,7 +37,7 @@ def _refuse_session_command(sql: Query) -> None:
     if isinstance(text, str) and (command := _SESSION_COMMAND.match(text, first_word_offset(text))):
         raise ProgrammingError(
             f"{command[0].upper()} cannot be used here, because each call of execute or query has its own transaction"
-            " and may get another session. Use transact, or a connection of phantomdb.dbapi."
+            " and may get another session. Use transact, or a cursor."
         )
 
 

@@ -88,7 +88,7 @@ def connect(location: Location | Database | AsyncDatabase = "", **options: Any) 
     if isinstance(location, Database | AsyncDatabase):
         site, owns_site = location._site, False
     else:
-        site, owns_site = Site.open(location, options.get("dbname")), True
+        site, owns_site = Site.open(location, options), True
     try:
         connection = Connection.connect(**{**connection_defaults(), **site.parameters, **options})
     except BaseException:
