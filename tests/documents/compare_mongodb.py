@@ -34,6 +34,7 @@ Json = Any
 # docs/guides/documents.md lists these differences. Each has patterns for the error of the one server that fails, and for the case.
 ONLY_PHANTOMD_FAILS = {
     "$ is ambiguous": (r"does not determine one array element", ""),
+    "$ is only matched in $or": (r"did not match an array element", r'"\$or"'),
     "$type of a number": (r"\$type cannot name the type", ""),
     "MongoDB skips an argument": (r"needs (an?|from) .*, not |division by zero", r'"\$(and|or|add|multiply|concat|concatArrays)": \[.+, '),
 }

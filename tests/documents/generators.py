@@ -197,7 +197,10 @@ class Generator:
         likely = self.pick(self.condition(), {"$gte": self.pick(0, 1, 2)}, {"$in": self.several(self.number, 8, 4)})
         if step == "$":
             selection |= self.pick({array + below: likely}, {array + below: likely}, {array: {"$elemMatch": {"n": likely}}})
-            selection |= self.filter() if self.chance(0.3) else {}
+            other = self.pick("l", "r.n", "r.l", "o.l", "r.1.n", "r.0.l")
+            second = self.pick({"$gte": self.pick(-1, 1, 2)}, {"$lt": 3, "$gt": 0}, {"$ne": 1}, {"$exists": True})
+            alternatives = {"$or": [{self.pick(other, other, "n"): self.number()} for _ in range(6)]}
+            selection |= self.pick({}, {}, self.filter(), {other: second}, {"$and": [{other: second}]}, alternatives)
         if step == "$[i]" or self.chance(0.01):
             options["arrayFilters"] = [self.pick({"i" + below: likely}, {"$or": [{"i": self.condition()}, {"i.n": likely}]})]
         if not step and self.chance(0.3):

@@ -95,6 +95,8 @@ select phantom.changed('{}', '{"$push": {"a": {"$each": [], "$sort": {"k": 1, "v
 --> HINT:  Use 1 or -1, or give each path an object of its own: [{"age": -1}, {"name": 1}].
 select phantom.changed(('{"a": ' || repeat('[', 999) || repeat(']', 999) || '}')::jsonb, '{"$rename": {"a": "b.c.d"}}');
 --> ERROR:  54001: document is nested too deeply
+select phantom.changed('{"a": 1, "b": 2, "c": 3, "kept": 4}', '{"$unset": {"a": 1}, "$inc": {"b": 1}, "$rename": {"c": "d"}, "$set": {"e": 5, "f": 6, "g": 7, "h": 8, "ii": 9}}');
+--> {"b": 3, "d": 3, "e": 5, "f": 6, "g": 7, "h": 8, "ii": 9, "kept": 4}
 -- Upserts and time
 prepare visit as select doc, inserted from phantom.update('orders', '{"_id": 3}', $1, '{"upsert": true, "give": "after"}');
 execute visit('{"$setOnInsert": {"first": 1}, "$max": {"last": 1}}');

@@ -1,6 +1,6 @@
 /// @file Implements how a change finds the values that it changes, and rebuilds the document around them.
 ///
-/// All paths of a change descend together, so a container is rebuilt once however many of its parts change.
+/// All paths of a change descend together, so the time does not grow with the product of their number and the document's size.
 #pragma once
 
 #include <phantomdb/functions/documents/change_operators.hpp>
@@ -141,9 +141,14 @@ private:
             if (result.what != change_result::action::keep) results.emplace_back(key, std::move(result));
         });
         if (results.empty()) return {};
-        if (auto const& [key, only] = results.front(); results.size() == 1) {
-            maybe_value const value = only.bytes.empty() ? maybe_value() : document_view(only.bytes);
-            return change_result::replacement(with_member(object, key, value));
+        // Copying the object a few times is faster than taking it apart.
+        if (constexpr std::size_t max_copies = 8; results.size() <= max_copies) {
+            std::string bytes;
+            for (auto const& [key, result] : results) {
+                maybe_value const value = result.bytes.empty() ? maybe_value() : document_view(result.bytes);
+                bytes = with_member(bytes.empty() ? object : document_view(bytes), key, value);
+            }
+            return change_result::replacement(std::move(bytes));
         }
         document_builder builder;
         builder.begin_object();

@@ -92,10 +92,11 @@ void emit_new_documents(exec::call_context&, exec::call_arguments const& in, exe
     }
 }
 
-/// The arguments are the document, the path, the path for the index or an empty string, and whether empty documents pass.
+/// The long form also takes the path for the index or an empty string, and whether documents without elements pass.
 void emit_unwound(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
     call const in{context, arguments};
-    unwind_options const options{path_at(in, 1), in.bytes(2).empty() ? "" : path_at(in, 2), in.integer(3) != 0};
+    unwind_options options{path_at(in, 1), "", in.size() > 2 && in.integer(3) != 0};
+    if (in.size() > 2 && !in.bytes(2).empty()) options.index_path = path_at(in, 2);
     unwind(json_at(in, 0), options, [&](std::string_view one) { return packed::emit_one(emit, datum{one}); });
 }
 
@@ -226,6 +227,7 @@ void add_aggregation_parts(registry& all) {
         return in.is_null(0) ? encode_array({}) : std::string(in.bytes(0));
     });
     all.add_set("phantom.join_keys", {jsonb, text, boolean}, jsonb, emit_join_keys);
+    all.add_set("phantom.unwound", {jsonb, text}, jsonb, emit_unwound);
     all.add_set("phantom.unwound", {jsonb, text, text, boolean}, jsonb, emit_unwound);
     all.add_aggregate<packed::folding<keep_least_value>>("phantom.min", jsonb, jsonb);
     all.add_aggregate<packed::folding<keep_greatest_value>>("phantom.max", jsonb, jsonb);

@@ -16,7 +16,7 @@ struct update_context {
     bool inserts = false;             ///< An upsert inserts the document, so `$setOnInsert` applies.
 };
 
-/// Returns the document after a checked change. Throws as `changed` does. Each value is copied once for each of its parents.
+/// Returns the document after a checked change. Throws as `changed` does. O(depth × size).
 std::string updated(document_view document, document_view change, update_context const& context);
 
 }  // namespace phantomdb::documents

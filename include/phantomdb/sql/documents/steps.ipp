@@ -118,8 +118,9 @@ private:
         if (!path.is_string() || !path.as_string().starts_with('$')) documents::refuse("$unwind needs a \"$path\"");
         documents::check_path(path.as_string().substr(1));
         if (!rows_.order.empty()) continue_with(rows_.select_documents());
-        transform("phantom.unwound", quote_text(path.as_string().substr(1)) + ", " + quote_text(index_path) +
-                                         (keeps_empty ? ", true" : ", false"));
+        std::string arguments = quote_text(path.as_string().substr(1));
+        if (given.is_object()) arguments += ", " + quote_text(index_path) + (keeps_empty ? ", true" : ", false");
+        transform("phantom.unwound", arguments);
     }
 
     void count(document_view name) {
