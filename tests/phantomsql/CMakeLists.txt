@@ -15,7 +15,7 @@ set_tests_properties(phantomsql.structs PROPERTIES TIMEOUT 900 ENVIRONMENT "CXX=
 
 # phantomsql.summaries             \summarize, and the hints for the commands of other shells.
 # phantomsql.exports, .colors      Other programs read the shell's files and screens. The tests install them from oracles.txt.
-foreach(subject summaries exports)
+foreach(subject summaries exports colors)
     add_test(NAME phantomsql.${subject} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${subject}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(phantomsql.${subject} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -262,6 +262,8 @@ line_editor::line_editor(std::string history_file, editor_hooks hooks) : history
     el_set(editing.editor, EL_HIST, ::history, editing.entries);
     el_set(editing.editor, EL_PROMPT, current_prompt);
     el_wset(editing.editor, EL_GETCFN, read_character);
+    // libedit loses text on wrapped lines when it has the terminal insert characters. Without these it writes them again.
+    for (char const* const capability : {"IC", "ic", "im"}) el_set(editing.editor, EL_SETTC, capability, "", nullptr);
     bind_keys(editing.editor);
 }
 
