@@ -44,6 +44,7 @@ VALUES: dict[str, Any] = {
     "array[date '2024-02-01', null]": [datetime.date(2024, 2, 1), None],
     "'down'::mood": "down",
     "array['up', null]::mood[]": ["up", None],
+    "'1 2'::int2vector": "1 2",
     "inet '10.0.0.1'": "10.0.0.1",
     "array[box '(1,1),(0,0)', box '(2,2),(0,0)']": ["(1,1),(0,0)", "(2,2),(0,0)"],
     "daterange('2024-02-01', '2024-03-01')": "[2024-02-01,2024-03-01)",
@@ -173,7 +174,10 @@ class Exports(ShellTest):
             self.assertEqual(list(sheets.items())[:3],
                              [("Sheet2", [("a",), (1,)]), ("Sheet3", [("b",)]), ("Sheet4", [("column1",), (None,)])])
             self.assertEqual(sheets["List of schemas"][1][0], "public")
-            self.assertIn("holds only one result", self.shell(place, "-c", "select 1; select 2", "-o", "out.parquet", status=3).stderr)
+            done = self.shell(place, "-c", "select 1; select 2; select 3 where false; select 4 as n \\gset \\echo :n", "-o", "out.parquet", status=3)
+            self.assertRegex(done.stderr, "^ERROR:  a Parquet file holds only one result\n(?s:.*)was not written")
+            self.assertEqual(done.stdout, "4\n")
+            self.assertIn("only one result", self.shell(place, "-c", "select 1; select where false", "-o", "out.parquet", status=3).stderr)
             self.assertIn("no statement returned a result", self.shell(place, "-c", "begin", "-o", "out.parquet", status=3).stderr)
             self.assertFalse((self.folder / "out.parquet").exists())
 

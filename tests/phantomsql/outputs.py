@@ -82,6 +82,8 @@ class Outputs(ShellTest):
             # Plain text can be read after each statement, and holds only whole results.
             done = self.shell(place, "-o", "out.csv", given=f"select 1 as a;\n\\! cat out.csv\n{BREAKS_LATE}; select 2 as b;", status=3)
             self.assertEqual((done.stdout, self.read("out.csv")), ("a\n1\n", "a\n1\nb\n2\n"))
+        self.shell("db", "backup", "no/such/file", "-o", "answer.json", status=3)
+        self.assertFalse(json.loads(self.read("answer.json"))["ok"])
         self.assertEqual(list(self.folder.glob(".phantomsql*")), [])
 
     def test_a_killed_export_keeps_the_existing_file(self) -> None:

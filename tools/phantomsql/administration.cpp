@@ -155,6 +155,7 @@ outcome administer(shell& sh, std::vector<std::string> const& words) {
             result = answer(sh, words);
         } catch (report const& failure) {
             if (sh.options.format == output_format::json) sh.results.write(failure_as_json(failure));
+            sh.results.flush();  // Otherwise a file would drop this as a part of a result.
             throw;
         }
     });

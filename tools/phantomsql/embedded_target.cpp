@@ -31,7 +31,9 @@ public:
         deliver([&] { to_.form() == row_form::values ? pass_values(block) : pass_text(block); });
         return true;
     }
-    void complete(std::string_view tag) override { to_.complete(tag); }
+    void complete(std::string_view tag) override {
+        deliver([&] { to_.complete(tag); });
+    }
     void on_notice(sql::notice const& said) override {
         constexpr char const* words[] = {"DEBUG", "LOG", "INFO", "NOTICE", "WARNING"};
         report made;

@@ -73,9 +73,13 @@ std::string written_file_name(std::string_view text) {
     if (!text.starts_with('\'') && !text.starts_with('"'))
         return std::string(text.substr(0, text.find_first_of(" \t\r\n,;()")));
     std::string name;
-    for (std::size_t at = 1; at < text.size() && (text[at] != text[0] || text.substr(++at, 1) == text.substr(0, 1));
-         ++at)
+    for (std::size_t at = 1; at < text.size(); ++at) {
+        if (text[at] == text[0]) {
+            ++at;  // A doubled quote stands for one.
+            if (at == text.size() || text[at] != text[0]) break;
+        }
         name += text[at];
+    }
     return name;
 }
 
@@ -86,17 +90,20 @@ std::size_t byte_of_position(std::string const& text, int position) {
     return text.size();
 }
 
+std::string advice_on_file(std::string const& name) {
+    std::string const reader(reader_of_file(name)), literal = on_one_line(trimmed(sql_string(name)));
+    if (reader.empty()) return {};
+    std::string const command = "\\import " + literal;
+    if (reader == "\\import") return "Load the file into a table with " + command + ".";
+    return "Write " + reader + "(" + literal + ") to query the file, or load it into a table with " + command + ".";
+}
+
 std::string hint_for_file(std::string const& statement, std::vector<sql_token> const& tokens, report const& failure) {
     std::size_t const place = byte_of_position(statement, failure.position);
     for (std::size_t i = 1; i < tokens.size(); ++i) {
         sql_token const& before = tokens[i - 1];
         if (tokens[i].begin != place || !(before.is_word("from") || before.is_word("join") || before.is(','))) continue;
-        std::string const name = written_file_name(std::string_view(statement).substr(place));
-        std::string const reader(reader_of_file(name)), literal = on_one_line(trimmed(sql_string(name)));
-        if (reader.empty()) break;
-        std::string const import = "\\import " + literal;
-        if (reader == "\\import") return "Load the file into a table with " + import + ".";
-        return "Write " + reader + "(" + literal + ") to query the file, or load it into a table with " + import + ".";
+        return advice_on_file(written_file_name(std::string_view(statement).substr(place)));
     }
     return {};
 }

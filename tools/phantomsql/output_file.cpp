@@ -26,6 +26,7 @@ bool needs_direct_writes(std::string const& name) {
 }
 
 std::FILE* open_stream(std::string const& name) {
+    // NOLINTNEXTLINE(bugprone-command-processor): The user has typed this command line for the system's shell.
     if (name.starts_with('|')) return popen(name.c_str() + 1, "we");
     // The standard output may be a socket, which cannot be opened by name.
     if (name == "/dev/stdout") return fdopen(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0), "w");

@@ -44,7 +44,7 @@ result_column describe_column(std::string name, phantomdb::sql_type type) {
 }
 
 phantomdb::sql_type exported_type(phantomdb::sql_type type) {
-    if (phantomdb::is_array(type.id)) {
+    if (phantomdb::is_array(type.id) && !phantomdb::is_catalog_vector(type.id)) {
         phantomdb::sql_type const element = exported_type(phantomdb::element_of(type));
         return {phantomdb::array_of(element.id), element.modifier};
     }
@@ -57,7 +57,7 @@ phantomdb::datum exported_value(phantomdb::sql_type type, phantomdb::datum value
                                 phantomdb::format_settings const& settings) {
     type_id const exported = exported_type(type).id;
     if (exported == type.id || type.id == type_id::oid) return value;
-    if (!phantomdb::is_array(type.id)) return memory.copy(phantomdb::to_text(type, value, settings));
+    if (!phantomdb::is_array(exported)) return memory.copy(phantomdb::to_text(type, value, settings));
     return converted_array(value.t, phantomdb::element_of(exported), memory, [&](phantomdb::datum element) {
         return exported_value(phantomdb::element_of(type), element, memory, settings);
     });

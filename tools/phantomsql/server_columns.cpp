@@ -145,7 +145,7 @@ phantomdb::datum server_columns::decode(phantomdb::sql_type type, std::string_vi
     }
     if (without_array(exported_type(type).id) != type_id::text)
         return exported_value(type, phantomdb::parse_text(type, bytes, memory_, settings_), memory_, settings_);
-    return is_array ? array_of_texts(type.id, bytes, memory_) : bytes;
+    return phantomdb::is_array(exported_type(type).id) ? array_of_texts(type.id, bytes, memory_) : bytes;
 }
 
 std::span<phantomdb::nullable_datum const> server_columns::values(PGresult const* rows, int row) {

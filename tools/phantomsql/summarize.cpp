@@ -103,7 +103,7 @@ std::string summary_query(target& database, std::string const& source, bool shor
         means.push_back(as_text(rule.mean));
     }
     auto const shown = [&](std::string const& value) {
-        return shortens_values ? with_column("CASE WHEN length($) > 32 THEN left($, 31) || '…' ELSE $ END", value)
+        return shortens_values ? with_column("CASE WHEN length($) > 36 THEN left($, 35) || '…' ELSE $ END", value)
                                : value;
     };
     return "SELECT u.name AS \"column\", u.type, u.count, s.total - u.count AS nulls, u.different AS \"distinct\", " +
