@@ -166,6 +166,14 @@ class Exports(ShellTest):
             self.assertEqual(self.shell(place, "-c", "\\copy (select 1 where false) to 'none.parquet'").stdout, "COPY 0\n")
             self.assertEqual(self.parquet("none.parquet"), [])
 
+    def test_exports_can_be_imported(self) -> None:
+        query = "select 7 as i, 1.25 as n, '007' as t, date '2024-02-01' as d, timestamp '2024-02-01 13:45:01.5' as at, b"
+        query += " from (values (true), (false)) v (b)"
+        for name in ("t.parquet", "t.xlsx", "t.csv.zst"):
+            self.shell("db", "-c", query, "-o", name)
+            self.assertEqual(self.shell(name, "-qAtc", "select i + 1, n * 2, t, d + 1, at, not b from t order by b").stdout,
+                             "".join(f"8|2.50|007|2024-02-02|2024-02-01 13:45:01.5|{b}\n" for b in "tf"), name)
+
     def test_several_results(self) -> None:
         script = "\\pset title Sheet2\nselect 1 as a; select 2 as b where false;\n\\pset title 'a/b'\nvalues (null);\n\\pset title Größe\n\\dn"
         for place in self.places():

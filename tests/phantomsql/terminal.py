@@ -176,6 +176,13 @@ class Terminal(TerminalTest):
             self.assertIn("was not written", self.type("\\o\n"))
             self.assertEqual(self.read(name), "earlier")
 
+    def test_long_exports_show_progress(self) -> None:
+        self.start_on_file()
+        slow = "select case when i = 5000 then pg_sleep(0.3)::text else 'x' end from generate_series(1, 9000) i"
+        for command in (f"{slow} \\g out.csv", f"\\copy ({slow}) to out.csv csv", f"\\copy ({slow}) to out.xlsx"):
+            self.assertRegex(self.type(command + "\n", " s\r"), r"Writing row \d+ of out")
+            self.type("", PROMPT)
+
     def test_the_debugger_fits_the_screen(self) -> None:
         self.write(".phantomsqlrc", SHOP)
         self.start_on_file(PAGER="sed s/^/paged/;")

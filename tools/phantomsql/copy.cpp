@@ -101,6 +101,14 @@ void note_text_format(shell& sh, copy_arguments const& copy) {
             " for that format");
 }
 
+/// The file gets the rows without a command tag.
+struct exported_rows final : result_output {
+    using result_output::result_output;
+    void complete(std::string_view tag) override {
+        result_output::complete("SELECT " + std::string(tag.substr(tag.find_last_not_of("0123456789") + 1)));
+    }
+};
+
 void export_rows(shell& sh, copy_arguments const& copy, std::string const& format) {
     std::optional<binary_format> const binary = find_binary_format(format);
     if (binary && !copy.has_file()) throw command_error("the format " + format + " needs a file");
@@ -110,10 +118,9 @@ void export_rows(shell& sh, copy_arguments const& copy, std::string const& forma
     printing.title = copy.source.ends_with(')') || !binary ? "" : bare_name(copy.source);
     {
         scoped_value const options(sh.options, printing);
-        scoped_value const quiet(sh.quiet, true);
         std::optional<scoped_value<std::unique_ptr<result_file>>> redirected;
         if (copy.has_file()) redirected.emplace(sh.results.file, std::make_unique<result_file>(copy.file, binary));
-        result_output to(sh);
+        exported_rows to(sh);
         sh.connection().run(query_of_source(copy.source), to);
         if (redirected) sh.results.file->close();
     }

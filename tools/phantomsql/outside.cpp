@@ -1,8 +1,6 @@
 #include "outside.hpp"
 
-#include "colors.hpp"
 #include "output_file.hpp"
-#include "text_width.hpp"
 #include "typed_copy.hpp"
 #include "words.hpp"
 
@@ -140,14 +138,6 @@ bool ask_user(std::string const& question, std::string& answer) {
     if (!has_answer) std::puts("");
     answer = trimmed(answer);
     return has_answer;
-}
-
-void show_progress_line(std::string const& text) {
-    static bool is_shown = false;
-    if ((text.empty() && !is_shown) || !has_escapes(STDERR_FILENO)) return;
-    is_shown = !text.empty();
-    std::size_t const columns = screen().columns;
-    std::fputs(("\033[K" + cut_to(on_one_line(text), columns > 1 ? columns - 1 : 79) + "\r").c_str(), stderr);
 }
 
 std::string time_now() {

@@ -38,8 +38,6 @@ inline std::atomic<bool> was_interrupted = false;
 bool pause_for(double seconds);
 /// Asks at the terminal. False where Ctrl-C or Ctrl-D is the answer.
 bool ask_user(std::string const& question, std::string& answer);
-/// Shows a line on the terminal, in the place of the previous one. An empty text removes it.
-void show_progress_line(std::string const& text);
 /// "2024-01-31 13:45:00", local.
 std::string time_now();
 

@@ -36,7 +36,7 @@ result_output::result_output(shell& owner)
 
 result_output::~result_output() {
     typed_copy::end();
-    show_progress_line({});
+    owner_.results.progress.reset();
 }
 
 row_form result_output::form() const {
@@ -87,11 +87,10 @@ void result_output::values(std::span<phantomdb::nullable_datum const> row) {
 
 void result_output::count_row(output_file const& file) {
     file.check();
-    if (++written_rows_ % 1024 != 0 || !file.is_regular() || owner_.quiet) return;
-    auto const now = std::chrono::steady_clock::now();
-    if (now < next_progress_) return;
-    next_progress_ = now + std::chrono::milliseconds(200);
-    show_progress_line(std::to_string(written_rows_) + " rows so far for " + file.name());
+    if (++written_rows_ % 1024 != 0 || !file.is_regular()) return;
+    std::optional<progress_line>& progress = owner_.results.progress;
+    if (!progress) progress.emplace(owner_.quiet);
+    progress->show("Writing row " + std::to_string(written_rows_) + " of", file.name(), -1);
 }
 
 void result_output::end_rows() {
@@ -107,7 +106,7 @@ void result_output::complete_copy(std::string_view tag) {
 
 void result_output::complete(std::string_view tag) {
     bool const has_rows = std::exchange(open_, false);
-    show_progress_line({});
+    owner_.results.progress.reset();
     try {
         if (has_rows) end_rows();
     } catch (command_error const& failure) {

@@ -3,7 +3,6 @@
 
 #include "shell.hpp"
 
-#include <chrono>
 #include <iosfwd>
 #include <optional>
 #include <string>
@@ -45,7 +44,6 @@ private:
     printer printer_;
     std::optional<table_heading> heading_;  ///< It is set until `begin_in_file`.
     std::size_t written_rows_ = 0;
-    std::chrono::steady_clock::time_point next_progress_ = std::chrono::steady_clock::now() + std::chrono::seconds(1);
     bool open_ = false, has_copied_out_ = false;
     bool copy_begun_ = false, copy_ended_ = false;
 };

@@ -4,9 +4,11 @@
 #include "colors.hpp"
 #include "outside.hpp"
 #include "printer.hpp"
+#include "progress_line.hpp"
 #include "result_file.hpp"
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -16,7 +18,8 @@ enum class pager_use { off, when_needed, always };
 
 class result_stream {
 public:
-    std::unique_ptr<result_file> file;  ///< of \o; null for the standard output
+    std::unique_ptr<result_file> file;      ///< of \o; null for the standard output
+    std::optional<progress_line> progress;  ///< It is set while a result goes to a file, and ends before any message.
     pager_use pager = pager_use::when_needed;
     bool is_watched = false;  ///< a person reads it at the prompt
 

@@ -26,7 +26,7 @@ void shell::connect(std::unique_ptr<target> to) {
 
 void shell::tell(report const& said, std::string const& statement) {
     std::fflush(stdout);
-    show_progress_line({});
+    results.progress.reset();
     std::cerr << input.source << format_report(said, statement, has_color(STDERR_FILENO)) << std::flush;
 }
 
