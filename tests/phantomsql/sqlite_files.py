@@ -75,6 +75,11 @@ class SqliteFiles(ImportTest):
         self.write("required.db", column("text not null", "'a'"))
         self.assertIn("not-null constraint", self.shell("required.db", "-c", "insert into t values (null)", status=3).stderr)
 
+    def test_key_that_is_too_long_for_an_index(self) -> None:
+        done = self.shell(self.write("a.db", column("text primary key", "hex(randomblob(9000))")), "-Atc", "select length(v) from t")
+        self.assertEqual(done.stdout, "18000\n")
+        self.assertIn("the primary key is left out", done.stderr)
+
     def test_all_tables_or_none(self) -> None:
         # The last table fails, because its two keys are the same UUID.
         self.write("shop.db", database(f"{SHOP} create table last (k uuid primary key); insert into last values ('{UUID}'), ('{UUID.upper()}')"))

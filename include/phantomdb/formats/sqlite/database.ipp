@@ -59,7 +59,7 @@ std::vector<declared_column> declared_columns(connection const& snapshot, std::s
 
 /// Finds the primary key and the columns that cannot be NULL. SQLite does not enforce all that it lets users declare.
 void carry_constraints(table& result, std::vector<declared_column> const& columns,
-                       std::vector<column_survey> const& surveys) {
+                       std::vector<column_survey> const& surveys, std::size_t longest_key_bytes) {
     std::map<std::int64_t, std::size_t> key;
     bool is_key_valid = true;
     for (std::size_t c = 0; c < columns.size(); ++c) {
@@ -71,6 +71,11 @@ void carry_constraints(table& result, std::vector<declared_column> const& column
     }
     if (!is_key_valid) {
         result.notes.emplace_back("the primary key is left out, because it has NULLs, JSON or values of several kinds");
+        return;
+    }
+    // SQLite has no such limits. These suit the indexes of PostgreSQL too, which may be the import's destination.
+    if (key.size() > 32 || longest_key_bytes > 2000) {
+        result.notes.emplace_back("the primary key is left out, because it has more than 2000 bytes or 32 columns");
         return;
     }
     for (auto const& [place, column] : key) result.primary_key.push_back(column);
@@ -137,14 +142,17 @@ table database::survey(std::string const& name, unpacking_limit& limit, progress
         refuse_input("the SQLite database is damaged: the table " + in_quotes(name) + " has no columns");
     result.select += " FROM main." + quoted_identifier(name) + " NOT INDEXED";
     arena memory;
-    std::size_t unreported_bytes = 0;
+    std::size_t unreported_bytes = 0, longest_key_bytes = 0;
     for (statement row(*snapshot_, result.select); row.step(); ++result.row_count) {
         memory.reset();
+        std::size_t key_bytes = 0;
         for (std::size_t c = 0; c < columns.size(); ++c) {
             std::size_t const size = surveys[c].add(row, static_cast<int>(c), memory);
             limit.count(size);
             unreported_bytes += size + 8;
+            if (columns[c].place_in_key != 0) key_bytes += size;
         }
+        longest_key_bytes = std::max(longest_key_bytes, key_bytes);
         if (unreported_bytes < (1U << 20)) continue;
         unreported_bytes = 0;
         progress(-1);
@@ -154,7 +162,7 @@ table database::survey(std::string const& name, unpacking_limit& limit, progress
         if (std::string const explanation = surveys[c].explanation(); !explanation.empty())
             result.notes.push_back("column " + in_quotes(columns[c].name) + " " + explanation);
     }
-    carry_constraints(result, columns, surveys);
+    carry_constraints(result, columns, surveys, longest_key_bytes);
     return result;
 }
 

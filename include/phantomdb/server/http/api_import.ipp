@@ -31,8 +31,9 @@ struct import_target {
 sql::import_options import_options_of(request const& head) {
     sql::import_options options;
     for (auto const& [name, text] : head.query) {
-        check_utf8(name + '=' + text);
-        if (name != "schema" && name != "table" && name != "file" && name != "preview") options.set(name + '=' + text);
+        std::string const assignment = std::string(name).append("=").append(text);
+        check_utf8(assignment);
+        if (name != "schema" && name != "table" && name != "file" && name != "preview") options.set(assignment);
     }
     return options;
 }
