@@ -77,6 +77,9 @@ TABLES: list[tuple[str, str, str, list[dict[str, object]]]] = [
     ('"x"\n"1" 5\n', "", "one name less", [{"row_name": 1, "x": 5}]),
     ("x,y\na,1,5\n", "row_names=yes", "", [{"row_name": "a", "x": 1, "y": 5}]),
     ("x,y\n1,u,\n2,v,\n", "", "", [{"x": 1, "y": "u"}, {"x": 2, "y": "v"}]),
+    ('"n","v"\n"1",""\n"2","x"\n', "", "null= makes it NULL", [{"n": 1, "v": ""}, {"n": 2, "v": "x"}]),
+    ('"n","v"\n"1",""\n"2","x"\n', "null=", "", [{"n": 1, "v": None}, {"n": 2, "v": "x"}]),
+    ('"n","v"\n1,""\n2,"x"\n', "", "", [{"n": 1, "v": ""}, {"n": 2, "v": "x"}]),
     ("firstName,lastName\n1,2\n", "", 'the heading "firstName" becomes the column "firstname"', [{"firstname": 1, "lastname": 2}]),
     ("a,№\n1,2\n", "", 'the heading "№" becomes the column "column2"', [{"a": 1, "column2": 2}]),
     ("x" * 70 + ",b\n1,2\n", "", "becomes the column", [{"x" * 54: 1, "b": 2}]),
@@ -126,6 +129,7 @@ REFUSED: list[tuple[str | bytes, str, str]] = [
     ('{"a": ["\\u0000"]}', "", "which text cannot hold"),
     ('{"a": "x\ny"}', "", "a string has a line end"),
     ('{"a": 1 "b": 2}', "", "Correct the file"),
+    ('// rows\n[{"a": 1}]', "", "Correct the file"),
     ("[id],name\n1,x\n", "", "add format=csv"),
     (json.dumps({f"k{n}": {"a": n} for n in range(2000)}), "", "rows=* loads a row for each"),
 ]

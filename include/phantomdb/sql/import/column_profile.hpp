@@ -49,6 +49,8 @@ public:
     bool is_empty() const { return values_ == 0 && missing_.count == 0; }
     /// Whether there is a value other than NULL and marks such as `n/a`.
     bool has_values() const { return values_ > 0; }
+    /// Returns whether a value is empty or blank, but not NULL.
+    bool has_blank() const { return has_blank_; }
     bool has_nested() const { return has_nested_; }
     /// Returns the unit of a column of numbers, such as `€`; empty if it has none.
     std::string_view unit() const;

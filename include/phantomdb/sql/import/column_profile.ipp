@@ -37,7 +37,8 @@ bool is_safe_for_sql(value_reading reading, std::string_view text) {
 /// Whether digits begin as codes and telephone numbers do: `01234`, `+4930123456`. A numeric type drops that beginning.
 bool begins_like_code(std::string_view text) {
     if (text.starts_with('-')) text.remove_prefix(1);
-    return text.size() > 1 && (text[0] == '0' || text[0] == '+') && is_ascii_digit(text[1]);
+    return text.size() > 1 && (text[0] == '0' || text[0] == '+') && is_ascii_digit(text[1]) &&
+           text.find_first_of(":-") == std::string_view::npos;
 }
 
 /// Spreadsheets count days from 1899-12-30: these are the years 1954 to 2064.

@@ -107,6 +107,7 @@ public:
         auto const [usual, count] = usual_width(rows);
         if (count == rows.size() && usual >= used_width(first_)) habitual_width_ = usual;
         lacks_one_heading_ = count == rows.size() && usual == first_.fields.size() + 1;
+        source_.quotes_all = !rows.empty() && quotes_all_fields(rows[0], reader_);
         return source_;
     }
 

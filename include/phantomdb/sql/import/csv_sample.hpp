@@ -35,6 +35,8 @@ std::size_t count_titles(row_sample rows);
 header_odds odds_of_header(row_sample rows);
 /// Returns whether the first of the rows holds only units over columns of numbers, or is the rule below a header.
 bool begins_with_units(row_sample rows);
+/// Returns whether all fields of a row are in quotes, and one of them is a number. `reader` has the text of the row.
+bool quotes_all_fields(file_row const& row, csv_reader const& reader);
 /// Returns whether each row below the first begins with its name, which has no heading. R's `write.table` does that.
 /// `reader` is at the first of the rows.
 bool has_row_names(row_sample rows, csv_reader reader);

@@ -170,6 +170,17 @@ bool begins_with_units(row_sample rows) {
     return has_unit && fields.size() > 1;
 }
 
+bool quotes_all_fields(file_row const& row, csv_reader const& reader) {
+    std::string_view line = reader.text().substr(row.offset);
+    line = line.substr(0, line.find_first_of("\r\n"));
+    std::string const joint{reader.quote(), reader.separator, reader.quote()};
+    std::size_t quoted = 1;
+    for (std::size_t at = 0; (at = line.find(joint, at)) != std::string_view::npos; at += joint.size()) ++quoted;
+    return begins_with_quote(row, reader) && quoted == row.fields.size() &&
+           std::ranges::any_of(row.fields,
+                               [](file_field const& field) { return look_of(field) == field_look::number; });
+}
+
 bool has_row_names(row_sample rows, csv_reader reader) {
     row_sample const body = rows.subspan(1);
     std::size_t const width = rows[0].fields.size() + 1;

@@ -84,7 +84,8 @@ void json_scanner::refuse(std::string cause) const {
     std::size_t const line = count_line_ends({begin_, at_}) + 1;
     if (rest.empty()) cause = "the file ends amid a value";
     // A heading such as [id] or {name} fails before any key.
-    bool const may_be_csv = line == 1 && before.find("\":") == std::string_view::npos;
+    bool const may_be_csv =
+        line == 1 && before.find("\":") == std::string_view::npos && !cause.starts_with("JSON has no");
     refuse_file(line_name(line) + " is not valid JSON: " + cause + (rest.empty() ? "" : ", at " + cited(rest)),
                 may_be_csv     ? "If the file is not meant to be JSON, add format=csv."
                 : rest.empty() ? "The file may be truncated."

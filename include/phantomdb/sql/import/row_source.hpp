@@ -50,6 +50,7 @@ struct row_source {
     std::string format, details;        ///< for the summary
     std::vector<std::string> headings;  ///< one a column, empty where it has none
     char separator = ',';
+    bool quotes_all = false;  ///< Even numbers are in quotes, so `""` may be how the file writes NULL.
     /// A source may put off its checks until this first pass over the rows, which then returns `from_start`.
     std::function<row_reader(row_visitor)> first_pass;
     row_reader from_start;

@@ -87,6 +87,11 @@ struct text_file {
     void describe() {
         layout.summary = source.format + ", " + text.encoding() + (source.details.empty() ? "" : ", ") + source.details;
         if (layout.rows == 0) layout.notes.push_back("the file has no rows below its header");
+        auto const has_empty_text = [&](std::size_t f) {
+            return profiles[f].type() == "text" && profiles[f].has_blank();
+        };
+        if (auto const f = std::ranges::find_if(loaded, has_empty_text); source.quotes_all && f != loaded.end())
+            layout.notes.push_back(profiles[*f].subject() + ": \"\" is loaded as an empty text; null= makes it NULL");
         for (text_rows first = rows(); layout.first_rows.size() < 5 && first.next();) {
             auto& values = layout.first_rows.emplace_back();
             for (std::size_t c = 0; c < loaded.size(); ++c) values.emplace_back(first.text(c));
