@@ -34,6 +34,7 @@ NOTES = ("", "", "", "paid", "open", "gift", "returned", '"late, paid"', '"12"" 
 DUCKDB_PROGRAM = """
 import resource, sys, duckdb
 connection = duckdb.connect(config={"threads": 1})
+connection.execute("set enable_progress_bar = false")
 before = resource.getrusage(resource.RUSAGE_SELF)
 print(connection.execute(sys.argv[1]).fetchone()[0], before.ru_utime + before.ru_stime, before.ru_maxrss)
 """
@@ -83,7 +84,7 @@ def compare(title: str, commands: list[list[str]], folder: pathlib.Path, total: 
         # DuckDB reads the amounts as doubles, so its sum is not exact.
         if ours.total != total or abs(theirs.total - total) > 1:
             sys.exit(f"{title}: the sum is {total}, but phantomsql returns {ours.total} and DuckDB {theirs.total}")
-    seconds = [statistics.median(run.seconds for run in runs) for runs in zip(*turns, strict=True)]
+    seconds: list[float] = [statistics.median(run.seconds for run in runs) for runs in zip(*turns, strict=True)]
     memory_mib = [statistics.median(run.memory_kib for run in runs) / 1024 for runs in zip(*turns, strict=True)]
     ratio = seconds[0] / seconds[1]
     print(f"| {title} | {seconds[0]:.2f} | {seconds[1]:.2f} | {ratio:.2f} | {memory_mib[0]:.0f} | {memory_mib[1]:.0f} |", flush=True)
@@ -109,11 +110,12 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         total = write_file(folder / "big.csv", options.rows)
+        (folder / "one.csv").write_text("a,b\n1,2\n")  # phantomsql opens an in-memory database only for a file.
         print(f"{options.rows:,} rows, {(folder / 'big.csv').stat().st_size / 1e6:.0f} MB\n")
         print("| Work | phantomsql, s | DuckDB, s | Ratio | phantomsql, MiB | DuckDB, MiB |\n|---|--:|--:|--:|--:|--:|")
         loading = [[*shell, loaded, "big.csv"], [*duckdb, f"create table big as from read_csv('big.csv'); {loaded}"]]
         ratio = compare("Load and sum", loading, folder, total, options.rounds)
-        compare("Sum with `read_csv`", [[*shell, direct, ":memory:"], [*duckdb, direct]], folder, total, options.rounds)
+        compare("Sum with `read_csv`", [[*shell, direct, "one.csv"], [*duckdb, direct]], folder, total, options.rounds)
     return int(ratio > TARGET_RATIO)
 
 

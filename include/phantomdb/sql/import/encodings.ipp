@@ -148,7 +148,7 @@ bool convert_to_utf8(std::string_view bytes, std::string const& encoding,
         char const* const limit = source + std::min<std::ptrdiff_t>(end - source, 1 << 20);
         status = U_ZERO_ERROR;
         ucnv_convertEx(to.getAlias(), from.getAlias(), &written, std::end(piece), &source, limit, pivot, &pivot_read,
-                       &pivot_written, std::end(pivot), false, limit == end, &status);
+                       &pivot_written, std::end(pivot), false, static_cast<UBool>(limit == end), &status);
         emit({piece, written}, static_cast<std::size_t>(source - bytes.data()));
     } while (status == U_BUFFER_OVERFLOW_ERROR || (U_SUCCESS(status) && source != end));
     // What was read before a wrong byte still waits in the pivot.

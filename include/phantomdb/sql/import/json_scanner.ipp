@@ -41,7 +41,7 @@ std::string_view without_json_escapes(std::string_view text, arena& texts) {
     char* out = copy;
     for (;;) {
         std::size_t const size = std::min(text.find('\\'), text.size());
-        out = std::copy_n(text.data(), size, out);
+        out = std::copy_n(text.begin(), size, out);
         text.remove_prefix(size);
         if (text.size() < 2) return {copy, out};
         if (std::size_t const letter = json_escape_letters.find(text[1]); letter != std::string_view::npos) {

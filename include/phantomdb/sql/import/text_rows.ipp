@@ -19,7 +19,7 @@ char* write_with_copy_escapes(char* out, std::string_view text) {
     auto const needs_escape = [](byte_block bytes) { return (bytes == '\\') | (bytes == '\t') | is_line_end(bytes); };
     for (;;) {
         std::size_t const size = find_byte(text, 0, needs_escape);
-        out = std::copy_n(text.data(), size, out);
+        out = std::copy_n(text.begin(), size, out);
         if (size == text.size()) return out;
         *out++ = '\\';
         *out++ = text[size] == '\t' ? 't' : text[size] == '\n' ? 'n' : text[size] == '\r' ? 'r' : '\\';
