@@ -97,6 +97,8 @@ select phantom.changed(('{"a": ' || repeat('[', 999) || repeat(']', 999) || '}')
 --> ERROR:  54001: document is nested too deeply
 select phantom.changed('{"a": 1, "b": 2, "c": 3, "kept": 4}', '{"$unset": {"a": 1}, "$inc": {"b": 1}, "$rename": {"c": "d"}, "$set": {"e": 5, "f": 6, "g": 7, "h": 8, "ii": 9}}');
 --> {"b": 3, "d": 3, "e": 5, "f": 6, "g": 7, "h": 8, "ii": 9, "kept": 4}
+select phantom.changed('{"a": []}', '{"$set": {"a.$[].b": 1}, "$rename": {"missing": "a.c"}}');
+--> ERROR:  22023: paths "a.$[].b" and "a.c" overlap
 -- Upserts and time
 prepare visit as select doc, inserted from phantom.update('orders', '{"_id": 3}', $1, '{"upsert": true, "give": "after"}');
 execute visit('{"$setOnInsert": {"first": 1}, "$max": {"last": 1}}');

@@ -8,6 +8,7 @@
 #include <phantomdb/functions/documents/values.hpp>
 
 #include <algorithm>
+#include <map>
 #include <span>
 #include <tuple>
 
@@ -20,6 +21,28 @@ bool is_replacement(document_view change) {
         if (change.key(i).starts_with('$')) return false;
     }
     return true;
+}
+
+[[noreturn]] void refuse_overlap_of(std::string_view a, std::string_view b) {
+    refuse("paths \"" + std::string(a) + "\" and \"" + std::string(b) + "\" overlap");
+}
+
+/// Where one path continues with `$[]` or `$[name]`, no other may continue with a name or an index.
+void refuse_mixed_steps(std::span<std::string_view const> paths) {
+    std::map<std::string_view, std::string_view>
+        selecting;  // It maps the path of an array to a path that selects in it.
+    for (std::string_view const path : paths) {
+        for (std::size_t dot = path.find(".$["); dot != std::string_view::npos; dot = path.find(".$[", dot + 1))
+            selecting.emplace(path.substr(0, dot), path);
+    }
+    if (selecting.empty()) return;
+    for (std::string_view const path : paths) {
+        for (std::size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.', dot + 1)) {
+            auto const other = selecting.find(path.substr(0, dot));
+            if (other != selecting.end() && !path.substr(dot).starts_with(".$["))
+                refuse_overlap_of(other->second, path);
+        }
+    }
 }
 
 /// An operator on its way to its value.
@@ -68,10 +91,6 @@ private:
         edits.push_back({&change_operator_named("$set"), {rename.word, new_path, *value}, new_path});
     }
 
-    [[noreturn]] static void refuse_conflict(pending_edit const& a, pending_edit const& b) {
-        refuse("paths \"" + std::string(a.target.path) + "\" and \"" + std::string(b.target.path) + "\" overlap");
-    }
-
     /// It reorders the edits, and takes steps off them.
     change_result apply(maybe_value before, edit_span edits) {
         check_cancelled();
@@ -80,7 +99,7 @@ private:
         for (pending_edit const& other : edits.subspan(1)) {
             if (first.rest.empty() || other.rest.empty() ||
                 selects_elements(split_path(other.rest).first) != has_selector)
-                refuse_conflict(first, other);
+                refuse_overlap_of(first.target.path, other.target.path);
         }
         if (first.rest.empty()) return first.action->apply(first.target, before, context_);
         for (pending_edit& edit : edits) {
@@ -232,8 +251,7 @@ void refuse_overlap(std::vector<std::string_view> paths) {
     std::ranges::sort(paths);
     for (auto at = paths.begin(); at != paths.end(); ++at) {
         for (std::size_t end = at->size(); end != at->npos; end = at->rfind('.', end - 1)) {
-            if (std::binary_search(paths.begin(), at, at->substr(0, end)))
-                refuse("paths \"" + std::string(at->substr(0, end)) + "\" and \"" + std::string(*at) + "\" overlap");
+            if (std::binary_search(paths.begin(), at, at->substr(0, end))) refuse_overlap_of(at->substr(0, end), *at);
         }
     }
 }
@@ -254,6 +272,7 @@ void check_change(document_view change) {
             if (action.name == "$rename") paths.push_back(target.operand.as_string());
         }
     }
+    refuse_mixed_steps(paths);
     refuse_overlap(std::move(paths));
 }
 
