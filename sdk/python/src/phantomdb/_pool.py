@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import logging
+import sys
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any
 from weakref import WeakValueDictionary
 
@@ -27,11 +29,11 @@ class Pool(ConnectionPool[Connection[Any]]):
         self.connect_error = None
         return connection
 
-    def __del__(self) -> None:
-        try:  # noqa: SIM105 (modules may be gone when Python exits)
+    def __del__(self, is_finalizing: Callable[[], bool] = sys.is_finalizing) -> None:
+        if is_finalizing():  # The workers cannot run any more, and Python 3.13 would wait five seconds for each.
+            return
+        with suppress(RuntimeError):  # A worker has dropped the last reference, and cannot wait for its own end.
             super().__del__()
-        except RuntimeError:  # A worker has dropped the last reference, and cannot wait for its own end.
-            pass
 
 
 class AsyncPool(AsyncConnectionPool[AsyncConnection[Any]]):
