@@ -125,7 +125,9 @@ def add_notices(folder: Path, build: Path, extension: Path) -> None:
             continue  # The wheel uses the system's C and C++ runtime.
         if notice := notice_of(library):
             shutil.copy(notice, folder / f"{notice.parent.name}.copyright")
-            for name in set(re.findall(r"/usr/share/common-licenses/([\w.-]*\w)", notice.read_text(errors="replace"))):
+            words = notice.read_text(errors="replace")
+            cited = re.findall(r"/usr/share/common-licenses/([\w.-]*\w)", words)
+            for name in {*cited, *(["LGPL-2.1"] if "Lesser General Public" in words else [])}:
                 if (text := Path("/usr/share/common-licenses", name)).is_file():
                     shutil.copy(text, folder)
         else:
