@@ -3,6 +3,7 @@
 
 #include <phantomdb/sql/copy/condition.hpp>
 #include <phantomdb/sql/copy/format.hpp>
+#include <phantomdb/sql/define/new_table_writer.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -46,6 +47,9 @@ public:
         if (table_->triggers.empty() && !table_->is_partitioned() &&
             exec::takes_locks_in_batches(*session.transaction()))
             key_locks_.emplace(*session.transaction(), *layout_);
+        // Where keys have to be looked up on other nodes, only `key_locks_` does that in batches.
+        if (allows_parsing_ahead() && fails_with_its_table() && (!key_locks_ || layout_->is_numbered()))
+            new_rows_.emplace(session, *layout_, writer_);
     }
 
     /// `current_column` says which one a failure is about. False: WHERE leaves the row out.
@@ -92,15 +96,25 @@ public:
     void finish() {
         if (key_locks_) key_locks_->settle();
         key_locks_.reset();
+        if (new_rows_) new_rows_->finish();
         triggers_.end_query(writer_.turn());
         writer_.finish();
     }
 
 private:
+    /// Returns whether the table is newer than the transaction and than each of its savepoints.
+    bool fails_with_its_table() const {
+        auto const& savepoints = session_.savepoints;
+        return !session_.is_attached() && session_.routines.innermost == nullptr &&
+               !session_.committed_catalog().table(table_->id) &&
+               (savepoints.empty() || !savepoints.back().catalog->table(table_->id));
+    }
+
     bool insert_row() {
         if (condition_ != nullptr && !meets_condition()) return false;
         if (!insert_) {
-            writer_.insert(*layout_, {values_.data(), nulls_.data()});
+            if (new_rows_) new_rows_->insert({values_.data(), nulls_.data()});
+            else writer_.insert(*layout_, {values_.data(), nulls_.data()});
             return true;
         }
         for (std::size_t i = 0; i < columns_.size(); ++i) {
@@ -168,6 +182,7 @@ private:
     pl::running_statement triggers_;
     exec::table_writer writer_;
     std::optional<exec::deferred_key_locks> key_locks_;
+    std::optional<new_table_writer> new_rows_;
     std::vector<datum> values_;
     std::vector<std::uint8_t> nulls_;
     std::shared_ptr<prepared_statement> insert_;

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/domain.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
+#include <phantomdb/sql/define/new_table_writer.hpp>
 #include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/define/rows.hpp>
@@ -222,30 +223,17 @@ std::string create_table_as(session_context& session, prepared_statement const& 
 
     auto layout = session.layouts.of(session.catalog().table(id));
     exec::table_writer writer(session.writing());
-    // No other session sees the table yet, so all rows but the first are committed ahead, and are written only once.
-    constexpr std::size_t most_pending_bytes = std::size_t{4} << 20;
-    // A transaction that has committed ahead cannot be prepared.
-    bool const can_commit_ahead =
-        !layout->table->feed.is_on() && session.shared.configuration.number("max_prepared_transactions") == 0;
-    std::optional<index_build> ahead;
-    std::size_t pending_bytes = 0;
+    new_table_writer rows(session, *layout, writer);
     std::size_t count = 0;
     std::vector<bool> has_null_in_domain(domains.size());
     each_row_of(session, *source, parameters, [&](schema::row_reference row) {
-        if (ahead) {
-            ahead->insert(*layout, row);
-        } else {
-            pending_bytes += writer.insert(*layout, row).size();
-            pending_bytes += writer.written_row().size();
-            if (pending_bytes > most_pending_bytes && can_commit_ahead)
-                ahead.emplace(session, id, layout->table->method, true);
-        }
+        rows.insert(row);
         ++count;
         for (std::size_t i = 0; i < domains.size(); ++i) {
             if (domains[i] != 0 && row.nulls[i] != 0) has_null_in_domain[i] = true;
         }
     });
-    if (ahead) ahead->finish();
+    rows.finish();
     for (std::size_t i = 0; i < domains.size(); ++i) {
         if (has_null_in_domain[i]) drop_violated_domain(session, id, i);
     }
