@@ -3,6 +3,9 @@
 
 #include <phantomdb/value/text_io.hpp>
 
+#include <algorithm>
+#include <cstring>
+
 namespace phantomdb {
 
 void append_text(std::string& out, sql_type type, datum value, format_settings const& settings) {
@@ -60,6 +63,25 @@ void append_text(std::string& out, sql_type type, datum value, format_settings c
     append_array_text(out, type, value.t, settings);
 }
 
+namespace {
+
+/// Returns whether a text has at most 32 bytes, all from 1 to 127. Overlapping words cover it without a loop over bytes.
+bool is_short_ascii(std::string_view text) {
+    auto const is_ascii = [&]<class Word>(Word word, std::size_t at) {
+        constexpr auto ones = static_cast<Word>(0x0101010101010101U);
+        std::memcpy(&word, &text[at], sizeof word);
+        return ((word | (word - ones)) & (ones << 7U)) == 0;
+    };
+    std::size_t const size = text.size();
+    if (size > 32) return false;
+    if (size < 4) return std::ranges::all_of(text, [](char byte) { return static_cast<signed char>(byte) > 0; });
+    if (size < 8) return is_ascii(std::uint32_t{}, 0) && is_ascii(std::uint32_t{}, size - 4);
+    auto const word_at = [&](std::size_t at) { return is_ascii(std::uint64_t{}, std::min(at, size - 8)); };
+    return word_at(0) && word_at(8) && word_at(16) && word_at(24);
+}
+
+}  // namespace
+
 datum parse_text(sql_type type, std::string_view text, arena& memory, format_settings const& settings) {
     int digits = type.modifier;
     switch (type.id) {
@@ -74,7 +96,9 @@ datum parse_text(sql_type type, std::string_view text, arena& memory, format_set
         case type_id::unknown:
         case type_id::text:
         case type_id::varchar:
-        case type_id::bpchar: check_utf8(text); return apply_modifier(text, type, memory);
+        case type_id::bpchar:
+            if (!is_short_ascii(text)) check_utf8(text);
+            return apply_modifier(text, type, memory);
         case type_id::name: check_utf8(text); return fit_name(text);
         case type_id::bytea: return parse_bytea(text, memory);
         case type_id::date: return parse_date(text, settings);

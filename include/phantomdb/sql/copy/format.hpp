@@ -3,7 +3,6 @@
 
 #include <phantomdb/sql/session.hpp>
 
-#include <array>
 #include <functional>
 #include <optional>
 #include <string>
@@ -49,6 +48,8 @@ public:
     }
 
 private:
+    std::size_t take_plain_fields(std::string_view line, std::size_t from, char special,
+                                  std::vector<copy_field>& fields) const;
     void split_text(std::string_view line, std::vector<copy_field>& fields);
     void split_csv(std::string_view line, std::vector<copy_field>& fields);
 
@@ -61,7 +62,7 @@ private:
 /// Throws 22P04 for what the form does not allow.
 class copy_reader {
 public:
-    explicit copy_reader(copy_request const& request);
+    explicit copy_reader(copy_request const& request) : request_(request) {}
 
     /// More input. What comes behind the line "\." is not read.
     void feed(std::string_view bytes) {
@@ -102,7 +103,6 @@ private:
     [[noreturn]] void refuse_line_end(std::string const& name, std::string const& escape);
 
     copy_request const& request_;
-    std::array<bool, 256> is_special_{};  ///< bytes that may end a line, or keep one from ending
     std::string input_;
     std::size_t at_ = 0, scanned_ = 0;  ///< where the line begins, and how far its end was looked for
     bool in_quotes_ = false, ended_ = false, finished_ = false;

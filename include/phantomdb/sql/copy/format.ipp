@@ -1,4 +1,5 @@
 #include <phantomdb/sql/copy/format.hpp>
+#include <phantomdb/sql/import/byte_scan.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
@@ -85,22 +86,15 @@ void copy_writer::append_csv_field(std::string& out, std::string_view text, bool
 
 // ---- input ----
 
-copy_reader::copy_reader(copy_request const& request) : request_(request) {
-    bool const csv = request.format == copy_request::layout::csv;
-    for (char const c : {'\n', '\r', csv ? request.quote : '\\', csv ? request.escape : '\\'})
-        is_special_[static_cast<unsigned char>(c)] = true;
-}
-
-/// False at the end of the input.
+/// Goes to the next byte that may end a line or keep it from ending. Returns false at the end of the input.
 bool copy_reader::skip_ordinary_bytes() {
-    char const* const begin = input_.data();
-    char const* const end = begin + input_.size();
-    char const* at = begin + scanned_;
-    auto const is_special = [&](std::ptrdiff_t i) { return unsigned{is_special_[static_cast<unsigned char>(at[i])]}; };
-    while (end - at >= 4 && (is_special(0) | is_special(1) | is_special(2) | is_special(3)) == 0) at += 4;
-    while (at != end && is_special(0) == 0) ++at;
-    scanned_ = static_cast<std::size_t>(at - begin);
-    return at != end;
+    bool const csv = request_.format == copy_request::layout::csv;
+    importing::byte_block const quote = importing::repeated_byte(csv ? request_.quote : '\\');
+    importing::byte_block const escape = importing::repeated_byte(csv ? request_.escape : '\\');
+    scanned_ = importing::find_byte(input_, scanned_, [&](importing::byte_block bytes) {
+        return importing::is_line_end(bytes) | (bytes == quote) | (bytes == escape);
+    });
+    return scanned_ != input_.size();
 }
 
 std::optional<std::string_view> copy_reader::take_line() {
@@ -244,14 +238,50 @@ namespace {
 
 /// Returns the first position from `from` on that has `a` or `b`, or else the size. Most fields need no copy.
 std::size_t next_of(std::string_view line, std::size_t from, char a, char b) {
-    while (from < line.size() && line[from] != a && line[from] != b) ++from;
-    return from;
+    return importing::find_byte(line, from, [&](importing::byte_block bytes) {
+        return (bytes == importing::repeated_byte(a)) | (bytes == importing::repeated_byte(b));
+    });
+}
+
+/// Returns a bit for each of the 16 bytes from `at` on that is within the line and is `a` or `b`.
+unsigned places_of(std::string_view line, std::size_t at, char a, char b) {
+    std::size_t const rest = line.size() - at;
+    std::size_t const overlap = rest < 16 && line.size() >= 16 ? 16 - rest : 0;
+    importing::byte_block bytes{};
+    if (line.size() >= 16) bytes = importing::load_block(&line[at - overlap]);
+    else std::memcpy(&bytes, &line[at], rest);
+    return importing::matching_bits((bytes == importing::repeated_byte(a)) | (bytes == importing::repeated_byte(b))) >>
+           overlap;
 }
 
 }  // namespace
 
+/// Adds the fields from `from` on that lack `special`. Returns the start of the first that has it, or else npos.
+std::size_t field_splitter::take_plain_fields(std::string_view line, std::size_t from, char special,
+                                              std::vector<copy_field>& fields) const {
+    if (!request_.force_not_null.empty()) return from;
+    char const delimiter = request_.delimiter;
+    std::string_view const null_text = request_.null_text;
+    auto const add = [&](std::size_t end) {
+        copy_field& field = fields.emplace_back();
+        field.text = std::string_view(line.data() + from, end - from);
+        field.null =
+            field.text.size() == null_text.size() && std::ranges::equal(field.text, null_text, std::equal_to());
+        from = end + 1;
+    };
+    for (std::size_t at = from; at < line.size(); at += 16) {
+        for (unsigned bits = places_of(line, at, delimiter, special); bits != 0; bits &= bits - 1) {
+            std::size_t const place = at + static_cast<std::size_t>(std::countr_zero(bits));
+            if (line[place] != delimiter) return from;
+            add(place);
+        }
+    }
+    add(line.size());
+    return std::string_view::npos;
+}
+
 void field_splitter::split_text(std::string_view line, std::vector<copy_field>& fields) {
-    for (std::size_t i = 0;;) {
+    for (std::size_t i = 0; (i = take_plain_fields(line, i, '\\', fields)) != line.npos;) {
         std::size_t begin = i, out = unescaped_.size();
         bool escapes = false;
         i = next_of(line, i, request_.delimiter, '\\');
@@ -302,10 +332,17 @@ void field_splitter::split_csv(std::string_view line, std::vector<copy_field>& f
     auto forced = [](std::vector<std::int16_t> const& list, std::size_t column) {
         return std::find(list.begin(), list.end(), static_cast<std::int16_t>(column)) != list.end();
     };
-    for (std::size_t i = 0;;) {
-        std::size_t begin = i, out = unescaped_.size();
-        bool saw_quote = false, quoting = false;
-        i = next_of(line, i, request_.delimiter, request_.quote);
+    // Returns the end of a field that is one quoted text without escapes, and so needs no copy; or else 0.
+    auto const end_of_quoted = [&](std::size_t begin) -> std::size_t {
+        if (begin == line.size() || line[begin] != request_.quote) return 0;
+        std::size_t const last = next_of(line, begin + 1, request_.quote, request_.escape);
+        if (last == line.size() || line[last] != request_.quote) return 0;
+        return last + 1 == line.size() || line[last + 1] == request_.delimiter ? last + 1 : 0;
+    };
+    for (std::size_t i = 0; (i = take_plain_fields(line, i, request_.quote, fields)) != line.npos;) {
+        std::size_t const begin = i, out = unescaped_.size(), quoted_end = end_of_quoted(i);
+        bool saw_quote = quoted_end != 0, quoting = false;
+        i = saw_quote ? quoted_end : next_of(line, i, request_.delimiter, request_.quote);
         if (i < line.size() && line[i] != request_.delimiter) unescaped_ += line.substr(begin, i - begin);
         while (i < line.size() && (quoting || line[i] != request_.delimiter)) {
             char c = line[i];
@@ -327,7 +364,9 @@ void field_splitter::split_csv(std::string_view line, std::vector<copy_field>& f
             }
         }
         std::string_view raw = line.substr(begin, i - begin);
-        std::string_view text = saw_quote ? std::string_view(unescaped_).substr(out) : raw;
+        std::string_view text = quoted_end != 0 ? raw.substr(1, raw.size() - 2)
+                                : saw_quote     ? std::string_view(unescaped_).substr(out)
+                                                : raw;
         std::size_t column = fields.size();
         bool null = text == request_.null_text && (!saw_quote || forced(request_.force_null, column)) &&
                     !forced(request_.force_not_null, column);
