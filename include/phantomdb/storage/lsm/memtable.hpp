@@ -21,6 +21,7 @@
 #include <phantomdb/storage/span_set.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
+#include <array>
 #include <atomic>
 #include <bit>
 #include <cstdint>
@@ -105,6 +106,9 @@ public:
 
     /// The newest version of `key` up to `upto`, or null.
     node const* find(std::string_view key, lsn_type upto) const {
+        // A load checks that each of its rising keys is new.
+        node const* const greatest = greatest_.load(std::memory_order_acquire);
+        if (greatest == nullptr || greatest->key() < key) return nullptr;
         node const* const found = lower_bound(key, upto);
         return found != nullptr && found->key() == key ? found : nullptr;
     }
@@ -201,6 +205,7 @@ private:
         head_ = make_node({}, most_height, 0);
         for (std::size_t level = 0; level < most_height; ++level)
             new (&head_->at(level)) link{~std::uint64_t{0}, nullptr};
+        last_place_.fill(head_);
     }
     ~memtable() { total_.fetch_sub(counted_, std::memory_order_relaxed); }
 
@@ -238,12 +243,23 @@ private:
         return order < 0 || (order == 0 && n.lsn > lsn);
     }
 
+    /// Returns whether `key` is new, and belongs right behind the last entry that was put. Rising keys then need no search.
+    bool follows_last_place(std::string_view key) const {
+        node const* const last = last_place_[0];
+        link const& after = last->at(0);
+        if (last == head_ || key_head(key) > after.head.load(std::memory_order_relaxed) || key <= last->key())
+            return false;
+        node const* const following = after.next.load(std::memory_order_relaxed);
+        return following == nullptr || key < following->key();
+    }
+
     /// The key as it lies in the arena.
     std::string_view put(std::string_view key, std::string_view value, bool erased, lsn_type lsn) {
-        node* before[most_height];
-        std::fill(std::begin(before), std::end(before), head_);
+        auto& before = last_place_;
         node const* const found =
-            descend(key, lsn, [&](std::size_t level, node const* at) { before[level] = const_cast<node*>(at); });
+            follows_last_place(key)
+                ? nullptr
+                : descend(key, lsn, [&](std::size_t level, node const* at) { before[level] = const_cast<node*>(at); });
         bool const known = found != nullptr && found->key() == key;
         if (erased) erasures_.store(erasures_.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
         if (known && found->lsn == lsn) {
@@ -264,7 +280,9 @@ private:
             link& from = before[level]->at(level);
             from.next.store(made, std::memory_order_release);
             from.head.store(head, std::memory_order_release);
+            before[level] = made;
         }
+        if (next(made) == nullptr) greatest_.store(made, std::memory_order_release);
         entries_.store(entries_.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
         if (!known) keys_.store(keys_.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
         return made->key();
@@ -321,6 +339,9 @@ private:
     memtable_arena arena_;
     std::uint64_t counted_ = 0;
     node* head_ = nullptr;
+    std::array<node*, most_height>
+        last_place_{};  // On each level, it has the last node up to where `put` has worked last.
+    std::atomic<node const*> greatest_{nullptr};
     std::atomic<std::size_t> height_{1};
     std::uint64_t random_ = 0x9e3779b97f4a7c15;
     std::atomic<std::uint64_t> entries_{0}, keys_{0}, erasures_{0};
