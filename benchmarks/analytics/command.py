@@ -35,7 +35,7 @@ def parse(words: list[str]) -> argparse.Namespace:
         command.add_argument("--timeout", type=float, metavar="SECONDS", default=15, help="for one statement (%(default)s)")
         return command
 
-    parts = "tpch, parallel, tpcds, speed or 'q05,ds1*,cursor'"
+    parts = "tpch, load, parallel, tpcds, speed or 'q05,ds1*,cursor'"
     analytics = add("analytics", "TPC-H, TPC-DS and everyday statements beside PostgreSQL and DuckDB.", 3, parts)
     analytics.add_argument("--output", type=absolute, metavar="FILE", help="whole parts at scale 1 update docs/benchmarks/analytics.md")
     joins = add("joins", "Join orders against the best one. Each round runs ANALYZE anew.", 1, "job, complex or '29*,c05'")

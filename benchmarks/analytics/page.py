@@ -8,7 +8,7 @@ import pathlib
 import re
 from collections.abc import Callable
 
-from . import PROJECT, chart, everyday, mixed, packages, parallel, report, sections, tpcds, tpch
+from . import PROJECT, chart, everyday, loading, mixed, packages, parallel, report, sections, tpcds, tpch
 from .column_stores import DUCKDB
 from .options import Options
 from .servers import COLUMNAR, PHANTOMD, POSTGRES, POSTGRES_SETTINGS
@@ -61,7 +61,7 @@ phantomd, which has [columnar tables](../guides/columnar-tables.md).
 
 | Command | What it measures |
 |---|---|
-| `tools/bench analytics` | This page. `--only` with `tpch`, `parallel`, `mixed`, `tpcds` or `speed` rewrites only those sections. `--only q05,ds14,cursor` prints single statements. |
+| `tools/bench analytics` | This page. `--only` with `tpch`, `load`, `parallel`, `mixed`, `tpcds` or `speed` rewrites only those sections. `--only q05,ds14,cursor` prints single statements. |
 | `tools/bench joins --job FOLDER --complex FOLDER` | [Join order quality](other.md#join-order), on the queries of the Join Order Benchmark and JOB-Complex |
 | `tools/bench plan` | The planner's unit costs in nanoseconds, next to the values that it uses |
 
@@ -82,6 +82,7 @@ def all_parts(scale: float) -> dict[str, Part]:
     """Returns the parts in the order of the page, by the names that --only selects."""
     return {
         "tpch": Part("TPC-H", tpch.NAMES, tpch.measure, sections.tpch_text),
+        "load": Part("Loading", [loading.NAME], loading.measure, loading.text),
         "parallel": Part("Parallel queries", list(parallel.QUERIES), parallel.measure, sections.parallel_text),
         "mixed": Part("Transactions beside reports", [mixed.NAME], mixed.measure, mixed.text),
         "tpcds": Part("TPC-DS", tpcds.NAMES, tpcds.measure, sections.tpcds_text),

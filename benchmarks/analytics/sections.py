@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import pathlib
 import statistics
 
-from . import column_stores, report, tpcds, tpch
+from . import report, tpch
 from .column_stores import DUCKDB
 from .options import Options
 from .parallel import PARALLEL, SERIAL
@@ -36,21 +35,14 @@ def failures(lines: dict[str, Timings], ratios: dict[str, float]) -> str:
     return f"\nThe figures leave out the queries that failed, timed out or returned other rows: {names}." if names else ""
 
 
-def load_text(folder: pathlib.Path) -> str:
-    loads = column_stores.load_times(folder)
-    times = ", ".join(f"{system} {load['cpu_s']:.1f} s ({load['wall_s']:.1f} s)" for system, load in loads.items())
-    return f"\nLoading the CSV files and a checkpoint took this CPU time (and wall-clock time): {times}." if loads else ""
-
-
 def tpch_text(options: Options, lines: dict[str, Timings]) -> str:
     sizes = ", ".join(f"{system} {megabytes:,.0f} MB" for system, megabytes in tpch.stored_mb(options).items())
-    return f"{comparison(lines, [POSTGRES, DUCKDB])}\n\nThe data files have these sizes: {sizes}.{load_text(tpch.folder_of(options))}"
+    return f"{comparison(lines, [POSTGRES, DUCKDB])}\n\nThe data files have these sizes: {sizes}."
 
 
-def tpcds_text(options: Options, lines: dict[str, Timings]) -> str:
+def tpcds_text(_: Options, lines: dict[str, Timings]) -> str:
     ratios = quotients(lines, COLUMNAR, DUCKDB)
     text = f"{len(ratios)} of {len(lines)} queries end and return {DUCKDB}'s rows.{failures(lines, ratios)}"
-    text += load_text(tpcds.folder_of(options))
     if not ratios:
         return text
     values = list(ratios.values())
