@@ -1,15 +1,16 @@
 // One visit to the console, as a person would make it. Later steps build on earlier ones.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { endAll, eventually, leaderOf, Phantomd, scratch, startCluster } from "./servers.js";
 import {
   browser,
   button,
   downloaded,
-  faults,
   field,
+  find,
   inspect,
+  inspectNarrow,
   open,
   page,
   press,
@@ -17,6 +18,7 @@ import {
   sees,
   settled,
   showTab,
+  step,
   tabTo,
 } from "./tab.js";
 
@@ -29,25 +31,6 @@ await (await server.login()).run(`${readFileSync("tests/store.sql")}
   alter role postgres password 'secret'; select pg_stat_statements_reset()`);
 const admin = await server.login("postgres", "secret");
 after(() => browser.close().then(endAll));
-
-/** @param {string} name @param {() => Promise<void>} act */
-const step = (name, act) =>
-  test(name, async () => {
-    await act().catch(async (error) => {
-      await page.screenshot({ path: `screenshots/failed ${name}.png`, caret: "initial" });
-      await press("Escape");
-      faults.push(error.stack);
-    });
-    assert.equal(faults.splice(0).join("\n"), "");
-  });
-
-/** By Ctrl-K. @param {string} name */
-async function find(name) {
-  await press("Control+k");
-  await page.keyboard.insertText(name);
-  await sees(name, "#hits [aria-selected=true]");
-  await press("Enter");
-}
 
 step("by keyboard alone: log in, type with completion, run, chart", async () => {
   await page.goto(server.url);
@@ -167,6 +150,15 @@ step("step through a join, to a row, and look into another session", async () =>
   await sees("the condition holds for row 498");
   await sees("499", ".grid");
   await inspect("debugger");
+  await page.setViewportSize({ width: 1360, height: 640 });
+  const isHeadingOnTop = await page.locator(".debugger > .list").evaluate((list) => {
+    list.scrollTop = list.scrollHeight;
+    const { x, y, height } = list.getBoundingClientRect();
+    return list.scrollHeight > height && document.elementFromPoint(x + 100, y + 10)?.tagName === "TH";
+  });
+  assert(isHeadingOnTop);
+  await page.screenshot({ path: "screenshots/debugger-scrolled.png", caret: "initial" });
+  await inspectNarrow("debugger");
 
   const pid = await admin.run("select pid from pg_stat_activity where application_name like 'debugger of%'");
   await open("Sessions");
@@ -247,7 +239,7 @@ step("import a file, see the schema", async () => {
     `City;Day;Fee\r\nKöln;24.03.2024;1.200,50\r\n${markup.replace(";", "")};01.04.2024;980,00\r\n`,
     "latin1",
   );
-  await field("CSV or JSON file").setInputFiles({ name: "Concerts.csv", mimeType: "text/csv", buffer });
+  await field("File").setInputFiles({ name: "Concerts.csv", mimeType: "text/csv", buffer });
   await sees("Köln");
   await inspect("import");
   await button("Import 2 rows").click();
@@ -283,6 +275,7 @@ step("back up, check, change a setting, read the logs", async () => {
   await open("Logs");
   await sees(markup);
   await inspect("logs");
+  await inspectNarrow("logs");
   await showTab("Audit log");
   await field("Filter the log").fill("alter system");
   await sees("lock_timeout");

@@ -1,19 +1,23 @@
 // A tab of headless Chromium that notes what no page may do: ask another server, log an error, make elements of text.
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import axe from "axe-core";
 import { chromium } from "playwright-core";
 
 export const browser = await chromium.launch({ executablePath: process.env.CHROMIUM, args: ["--disable-gpu", "--disable-quic"] });
-export const page = await browser.newPage({ viewport: { width: 1360, height: 860 } });
+const viewport = { width: 1360, height: 860 };
+export const page = await browser.newPage({ viewport });
 page.setDefaultTimeout(60_000);
+
+/** The page shows a failed login and a file that cannot be imported. @param {import("playwright-core").ConsoleMessage} message */
+const isExpectedRefusal = (message) =>
+  /status of 401/.test(message.text()) ||
+  (/status of 400/.test(message.text()) && message.location().url.includes("/api/import"));
 
 /** @type {string[]} */
 export const faults = [];
 page.on("pageerror", (error) => faults.push(String(error.stack)));
-page.on(
-  "console",
-  (message) => message.type() === "error" && !/status of 401/.test(message.text()) && faults.push(message.text()),
-);
+page.on("console", (message) => message.type() === "error" && !isExpectedRefusal(message) && faults.push(message.text()));
 page.on(
   "request",
   (sent) => sent.isNavigationRequest() || new URL(sent.url()).origin === new URL(page.url()).origin || faults.push(sent.url()),
@@ -56,10 +60,40 @@ export async function run(sql, key = "Control+Enter") {
   await settled();
 }
 
-/** What the button saves. @param {string} name */
-export async function downloaded(name) {
+/** Returns the name and the text of the file that the button saves. @param {string} name */
+export async function saved(name) {
   const [download] = await Promise.all([page.waitForEvent("download"), button(name).click()]);
-  return Buffer.concat(await (await download.createReadStream()).toArray()).toString();
+  return {
+    name: download.suggestedFilename(),
+    text: Buffer.concat(await (await download.createReadStream()).toArray()).toString(),
+  };
+}
+
+export const downloaded = async (/** @type {string} */ name) => (await saved(name)).text;
+
+/** Returns the texts of one column of the rows in sight. @param {number} place counted from 1 */
+export const column = (place, within = ".grid") => page.locator(`${within} tbody td:nth-of-type(${place})`).allInnerTexts();
+
+/** @param {string} url @param {string} user */
+export async function logIn(url, user = "postgres", password = "") {
+  await page.goto(url);
+  await field("User").fill(user);
+  await field("Password").fill(password);
+  await press("Enter");
+  await page.getByRole("navigation").waitFor();
+}
+
+/** Checks that nothing is out of sight to the right in a window of 420 pixels, and takes a screenshot. @param {string} name */
+export async function inspectNarrow(name) {
+  await page.setViewportSize({ width: 420, height: 860 });
+  await page.screenshot({ path: `screenshots/${name}-narrow.png`, caret: "initial" });
+  const overflowing = await page
+    .locator("html, nav, main, dialog, .card > header, .stacks")
+    .evaluateAll((all) =>
+      all.filter((box) => box.scrollWidth > box.clientWidth + 1).map((box) => `${box.tagName} ${box.textContent?.slice(0, 80)}`),
+    );
+  faults.push(...overflowing.map((box) => `${name} is wider than 420 pixels: ${box}`));
+  await page.setViewportSize(viewport);
 }
 
 /** Checks what is shown against WCAG 2.1 AA and takes a screenshot, dark and light. @param {string} name */
@@ -83,4 +117,23 @@ export async function inspect(name, errorsShown = 0) {
   const errors = await page.locator("[role=alert]").allTextContents();
   if (errors.length !== errorsShown) faults.push(`${name} shows ${JSON.stringify(errors)}`);
   assert.equal(await page.locator("marquee").count(), 0);
+}
+
+/** @param {string} name @param {() => Promise<void>} act */
+export const step = (name, act) =>
+  test(name, async () => {
+    await act().catch(async (error) => {
+      await page.screenshot({ path: `screenshots/failed ${name}.png`, caret: "initial" });
+      await press("Escape");
+      faults.push(error.stack);
+    });
+    assert.equal(faults.splice(0).join("\n"), "");
+  });
+
+/** By Ctrl-K. @param {string} name */
+export async function find(name) {
+  await press("Control+k");
+  await page.keyboard.insertText(name);
+  await sees(name, "#hits [aria-selected=true]");
+  await press("Enter");
 }

@@ -1,6 +1,6 @@
 """Runs one test of console/tests in a copy of console/, where its packages stay for the next run.
 
-run.py fresh|http|prometheus|browser BUILD_FOLDER      ends with 77 where the machine lacks what the test needs
+run.py NAME BUILD_FOLDER      NAME is a key of PROGRAMS; ends with 77 where the machine lacks what the test needs
 """
 
 from __future__ import annotations
@@ -17,7 +17,14 @@ sys.path.insert(0, str(PROJECT / "tests" / "drivers"))
 import toolchains  # noqa: E402
 
 CHROMIUM = os.environ.get("CHROMIUM", "chromium")
-PROGRAMS = {"fresh": [], "http": ["openssl"], "prometheus": ["prometheus", "promtool"], "browser": [CHROMIUM]}
+PROGRAMS = {
+    "fresh": [],
+    "http": ["openssl"],
+    "prometheus": ["prometheus", "promtool"],
+    "browser": [CHROMIUM],
+    "data-tools": [CHROMIUM],
+    "operations": [CHROMIUM],
+}
 
 
 def unpack_prometheus(folder: pathlib.Path) -> None:
@@ -44,7 +51,7 @@ def main() -> int:
         if name == "prometheus":
             unpack_prometheus(build / "prometheus")
         toolchains.need("node", *PROGRAMS[name])
-        if name in ("fresh", "browser"):
+        if name == "fresh" or CHROMIUM in PROGRAMS[name]:
             toolchains.node(work, "package.json")
     except toolchains.Missing as problem:
         print(f"skipped: {problem}")
@@ -52,6 +59,7 @@ def main() -> int:
     environment = {
         "PHANTOMD": str(build / "phantomd"),
         "OBSERVABILITY": str(PROJECT / "deploy" / "observability"),
+        "SAMPLE_FILES": str(PROJECT / "tests" / "phantomsql"),
         "CHROMIUM": shutil.which(CHROMIUM) or "",
     }
     command = ["node", "--test-reporter=spec", *sys.argv[3:], f"tests/{name}.js"]

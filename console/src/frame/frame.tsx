@@ -1,8 +1,10 @@
 import { Fragment } from "preact";
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Login } from "../lib/api";
+import { plural } from "../lib/format";
 import { announcement, useRows } from "../lib/hooks";
 import { leaving, logOut, switchDatabase } from "../lib/login";
+import { useNodeRows } from "../lib/nodes";
 import { transaction } from "../lib/notebook";
 import { link, route } from "../lib/route";
 import { isDark, switchTheme } from "../lib/theme";
@@ -14,12 +16,11 @@ import { Finder } from "./finder";
 import { pages } from "./pages";
 
 interface Status {
-  alerts: number;
   node: string | null;
   databases: string[] | null;
 }
 
-const statusSql = `select (select count(*) from phantom.alerts) as alerts,
+const statusSql = `select
   (select 'node ' || node || ', ' || role from phantom.cluster where self) as node,
   (select json_agg(datname order by datname) from pg_database
    where datname = current_database() or (not datistemplate and has_database_privilege(oid, 'connect'))) as databases`;
@@ -59,17 +60,24 @@ function Guarded({ children }: Parent) {
   return <>{error ? <Problem error={error} /> : children}</>;
 }
 
-function Menu({ alerts }: { alerts?: number }) {
+/** In a narrow window, a button shows and hides the links. */
+function Menu({ current }: { current: string }) {
+  const firing = useNodeRows<{ name: string }>("select name from phantom.alerts", { everySeconds: 5 });
+  const alerts = new Set(firing.rows?.map(({ name }) => name)).size;
+  const [isOpen, setOpen] = useState(false);
   return (
-    <nav aria-label="Pages">
-      <p class="brand">
+    <nav aria-label="Pages" class={isOpen ? "open" : ""}>
+      <div class="brand">
         <Icon name="ghost" /> PhantomDB
-      </p>
+        <button type="button" aria-expanded={isOpen} aria-label={`Menu: ${current}`} onClick={() => setOpen(!isOpen)}>
+          <Icon name="menu" /> {current} {alerts > 0 && <Badge tone="bad">{plural(alerts, "alert")}</Badge>}
+        </button>
+      </div>
       {pages.map(({ id, title, group }) => (
         <Fragment key={id}>
           {group && <small>{group}</small>}
-          <a href={link(id)} aria-current={id === route.value.page ? "page" : undefined}>
-            <Icon name={id} /> {title} {id === "alerts" && !!alerts && <Badge tone="bad">{alerts}</Badge>}
+          <a href={link(id)} aria-current={id === route.value.page ? "page" : undefined} onClick={() => setOpen(false)}>
+            <Icon name={id} /> {title} {id === "alerts" && alerts > 0 && <Badge tone="bad">{alerts}</Badge>}
           </a>
         </Fragment>
       ))}
@@ -108,7 +116,7 @@ export function Frame({ who }: { who: Login }) {
   }, []);
   return (
     <div class="frame">
-      <Menu alerts={status?.alerts} />
+      <Menu current={title} />
       <header class="row">
         <h1>{title}</h1>
         <Choice

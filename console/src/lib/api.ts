@@ -1,4 +1,5 @@
 // The routes below /api/, as docs/reference/http.md describes them.
+import { isNumeric, isTemporal, parseArray } from "./values";
 
 export type Cell = string | null;
 export type Parameter = string | number | boolean | null;
@@ -53,25 +54,32 @@ export class ServerError extends Error {
 
 export const hasEnded = (error: unknown) => error instanceof ServerError && error.status === 401;
 
-/** Returns the body of the response. */
-export async function post(route: string, token: string | undefined, body: object): Promise<string> {
+const notResponding = () => new ServerError({ message: "The server is not responding." }, 0);
+
+/** Returns the body of the response. With `onText`, a successful response is passed there piece by piece instead. */
+export async function post(
+  route: string,
+  token: string | undefined,
+  body: object,
+  onText?: (piece: string) => void,
+): Promise<string> {
   const isFile = body instanceof Blob;
-  let response: Response;
-  let text: string;
-  try {
-    response = await fetch(`api/${route}`, {
-      method: "POST",
-      headers: {
-        "Content-Type": isFile ? "application/octet-stream" : "application/json",
-        ...(token && { Authorization: `Bearer ${token}` }),
-      },
-      body: isFile ? body : JSON.stringify(body),
-      keepalive: route === "logout",
-    });
-    text = await response.text();
-  } catch {
-    throw new ServerError({ message: "The server is not responding." }, 0);
+  const fail = () => Promise.reject(notResponding());
+  const response = await fetch(`api/${route}`, {
+    method: "POST",
+    headers: {
+      "Content-Type": isFile ? "application/octet-stream" : "application/json",
+      ...(token && { Authorization: `Bearer ${token}` }),
+    },
+    body: isFile ? body : JSON.stringify(body),
+    keepalive: route === "logout",
+  }).catch(fail);
+  if (response.ok && onText && response.body) {
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let next = await reader.read().catch(fail); !next.done; next = await reader.read().catch(fail)) onText(next.value);
+    return "";
   }
+  const text = await response.text().catch(fail);
   if (response.ok) return text;
   const isOurs = response.headers.get("Content-Type") === "application/json";
   throw new ServerError(
@@ -100,9 +108,6 @@ function readOutcome(text: string): Outcome {
   return outcome;
 }
 
-export const isNumeric = (type: string) => /^(smallint|integer|bigint|real|double precision|numeric|oid)$/.test(type);
-export const isTemporal = (type: string) => /^(date|timestamp with(out)? time zone)$/.test(type);
-
 /** Milliseconds since 1970; what has no zone is in the browser's. NaN for infinity, and for styles other than ISO. */
 export function parseTime(text: string): number {
   if (!/^\d{4}-/.test(text)) return Number.NaN;
@@ -111,10 +116,24 @@ export function parseTime(text: string): number {
 
 function typedValue(cell: Cell, type: string): unknown {
   if (cell === null) return null;
+  if (type.endsWith("[]")) return parseArray(cell).map((item) => typedValue(item as Cell, type.slice(0, -2)));
   if (isNumeric(type)) return Number(cell);
   if (isTemporal(type)) return parseTime(cell);
   if (type === "boolean") return cell === "t";
   return type === "json" || type === "jsonb" ? JSON.parse(cell) : cell;
+}
+
+function objectsOf<Row>({ columns = [], rows }: Result): Row[] {
+  return rows.map(
+    (row) => Object.fromEntries(columns.map(({ name, type }, i) => [name, typedValue(row[i] ?? null, type)])) as Row,
+  );
+}
+
+/** The node is null on a single server. */
+export interface NodeAnswer<Row> {
+  node: number | null;
+  rows: Row[];
+  error?: ServerError;
 }
 
 /** A session on the server. It is opened when first used, and again after it has ended. Requests wait for each other. */
@@ -124,11 +143,11 @@ export class Session {
 
   constructor(private readonly open: () => Promise<string>) {}
 
-  send(route: string, body: object): Promise<string> {
+  send(route: string, body: object, onText?: (piece: string) => void): Promise<string> {
     const answer = this.queue.then(async () => {
       this.token ??= await this.open();
       try {
-        return await post(route, this.token, body);
+        return await post(route, this.token, body, onText);
       } catch (error) {
         if (hasEnded(error)) this.token = undefined;
         throw error;
@@ -153,10 +172,57 @@ export class Session {
 
   /** Rows as objects, with numbers, booleans and JSON as such, and times in milliseconds. */
   async rows<Row>(sql: string, parameters?: Parameter[]): Promise<Row[]> {
-    const { columns = [], rows } = await this.result(sql, parameters);
-    return rows.map(
-      (row) => Object.fromEntries(columns.map(({ name, type }, i) => [name, typedValue(row[i] ?? null, type)])) as Row,
-    );
+    return objectsOf(await this.result(sql, parameters));
+  }
+
+  /** Runs a query on each node of the cluster, or on one. */
+  async onNodes<Row>(sql: string, parameters?: Parameter[], only?: number): Promise<NodeAnswer<Row>[]> {
+    const text = await this.send("nodes", { sql, parameters, node: only });
+    return text.split(/\n(?=\{"node":)/).map((lines) => {
+      const { results, error } = readOutcome(lines);
+      return { node: JSON.parse(lines.slice(0, lines.indexOf("\n"))).node, rows: results.flatMap(objectsOf<Row>), error };
+    });
+  }
+
+  /** Like `rows`, but on the given node. Null stands for a single server. */
+  async rowsOn<Row>(node: number | null, sql: string, parameters?: Parameter[]): Promise<Row[]> {
+    if (node === null) return this.rows(sql, parameters);
+    const [answer] = await this.onNodes<Row>(sql, parameters, node);
+    if (!answer || answer.error) throw answer?.error;
+    return answer.rows;
+  }
+
+  /** Passes the rows of one statement to `onRows` as they arrive. An error of the statement is thrown. */
+  async stream(sql: string, parameters: Parameter[], onRows: (columns: Column[], rows: Cell[][]) => void) {
+    let unfinished = "";
+    let columns: Column[] = [];
+    let failure: ServerError | undefined = notResponding();
+    await this.send("query", { sql, parameters }, (piece) => {
+      const lines = piece.split("\n");
+      lines[0] = unfinished + lines[0];
+      unfinished = lines.pop() ?? "";
+      for (const line of lines.map((source) => JSON.parse(source))) {
+        columns = line.columns ?? columns;
+        if (line.columns || line.rows) onRows(columns, line.rows ?? []);
+        if (line.done) failure = undefined;
+        if (line.error) failure = new ServerError(line.error);
+      }
+    });
+    if (failure) throw failure;
+  }
+
+  /**
+   * Runs the statements in one transaction. Each is prepared, so none can contain a second one. A GRANT or REVOKE that the
+   * role may not make only warns, which counts as an error here. After an error, closing the session rolls back.
+   */
+  async transact(statements: string[]) {
+    await this.result("begin");
+    for (const statement of statements) {
+      const { error, notices } = await this.run(statement, { parameters: [] });
+      const refusal = /^(grant|revoke) /.test(statement) && notices.find(({ level }) => level === "warning");
+      if (error || refusal) throw error ?? new ServerError(refusal as Notice);
+    }
+    await this.result("commit");
   }
 
   async cancel() {

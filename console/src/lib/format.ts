@@ -42,4 +42,7 @@ export function visible(text: string): string {
   });
 }
 
+/** Shows the marks that would reorder the text as their numbers, so that a statement reads as it runs. */
+export const withoutReordering = (text: string) => text.replace(/[\u202a-\u202e\u2066-\u2069]/g, visible);
+
 export const contains = (text: string, search: string) => text.toLowerCase().includes(search.trim().toLowerCase());

@@ -11,36 +11,53 @@ export interface Loaded<Row> {
   error?: unknown;
 }
 
-/** Rows of system views, read again after each change and, while the tab is visible, every so many seconds. */
-export function useRows<Row>(
-  sql: string,
-  { parameters, everySeconds }: { parameters?: Parameter[]; everySeconds?: number } = {},
-): Loaded<Row> {
-  const [loaded, setLoaded] = useState<Loaded<Row>>({});
+export interface ReadOptions {
+  parameters?: Parameter[];
+  everySeconds?: number;
+}
+
+/** Calls `load` when `key` changes, after each change and, while the tab is visible, every so many seconds. */
+export function usePolled<State extends { error?: unknown }>(
+  load: () => Promise<State>,
+  key: unknown[],
+  everySeconds?: number,
+): Partial<State> {
+  const [loaded, setLoaded] = useState<Partial<State>>({});
   useEffect(() => {
     let isCurrent = true;
     let timer = 0;
     async function read() {
+      const begun = performance.now();
       try {
-        const rows = await monitor.rows<Row>(sql, parameters);
-        if (isCurrent) setLoaded({ rows });
+        const state = await load();
+        if (isCurrent) setLoaded(state);
       } catch (error) {
         if (hasEnded(error)) loginEnded();
-        else if (isCurrent) setLoaded({ error });
+        else if (isCurrent) setLoaded({ error } as Partial<State>);
       }
-      schedule();
+      schedule(performance.now() - begun);
     }
-    function schedule() {
+    // A view that takes long, such as that of a million sagas, is read less often.
+    function schedule(tookMs = 0) {
       if (isCurrent && everySeconds)
-        timer = window.setTimeout(() => (document.hidden ? schedule() : read()), everySeconds * 1000);
+        timer = window.setTimeout(() => (document.hidden ? schedule() : read()), Math.max(everySeconds * 1000, 2 * tookMs));
     }
     void read();
     return () => {
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [sql, JSON.stringify(parameters), everySeconds, changes.value]);
+  }, [JSON.stringify(key), everySeconds, changes.value]);
   return loaded;
+}
+
+/** Returns rows of the system views of the node that serves the console. */
+export function useRows<Row>(sql: string, { parameters, everySeconds }: ReadOptions = {}): Loaded<Row> {
+  return usePolled<Loaded<Row>>(
+    async () => ({ rows: await monitor.rows<Row>(sql, parameters) }),
+    [sql, parameters],
+    everySeconds,
+  );
 }
 
 /** A session that ends with the component. */

@@ -29,6 +29,7 @@ export const timeKinds = [
   { key: "Own Lock Wait Time", name: "locks" },
   { key: "Own Read Time", name: "reads" },
   { key: "Own Other Wait Time", name: "other waits" },
+  { key: "Own Node Wait Time", name: "other nodes" },
 ] as const;
 
 /** Figures are times, or else costs. `own` is without the steps below, and `parts` divides it by `timeKinds`. */
@@ -61,6 +62,11 @@ function nameOf(node: PlanNode): string {
     .join(" ");
 }
 
+/** The server includes the waits for other nodes in the other waits. */
+function timeOfKind(node: PlanNode, key: (typeof timeKinds)[number]["key"]): number {
+  return (node[key] ?? 0) - (key === "Own Other Wait Time" ? (node["Own Node Wait Time"] ?? 0) : 0);
+}
+
 function stepsFrom(node: PlanNode, weigh: (node: PlanNode) => number, depth: number, start: number): Step[] {
   const children = node.Plans ?? [];
   const below: Step[] = [];
@@ -73,7 +79,7 @@ function stepsFrom(node: PlanNode, weigh: (node: PlanNode) => number, depth: num
   const parts =
     node["Own Processor Time"] === undefined
       ? [Math.max(0, weigh(node) - sum(children.map(weigh)))]
-      : timeKinds.map(({ key }) => node[key] ?? 0);
+      : timeKinds.map(({ key }) => timeOfKind(node, key));
   const own = sum(parts);
   return [{ node, name: nameOf(node), depth, own, parts, total: end - start + own, start }, ...below];
 }

@@ -7,8 +7,10 @@ export function literal(value: Cell): string {
   return `${value.includes("\\") ? "E" : ""}'${value.replace(/['\\]/g, "$&$&")}'`;
 }
 
+export const identifier = (name: string) => `"${name.replaceAll('"', '""')}"`;
+
 const token =
-  /--.*|\/\*|[eE]'(?:[^'\\]|\\[\s\S]|'')*'?|'[^']*'?|"[^"]*"?|(\$(?:[\p{L}_][\p{L}\w]*)?\$)[\s\S]*?(?:\1|$)|[\p{L}\w][\p{L}\w$]*|\S/gu;
+  /--.*|\/\*|[eE]'(?:[^'\\]|\\[\s\S]|'')*'?|'[^']*'?|"[^"]*"?|(\$(?:[\p{L}_][\p{L}\w]*)?\$)[\s\S]*?(?:\1|$)|\$\d+|[\p{L}\w][\p{L}\w$]*|\S/gu;
 
 function endOfComment(text: string, from: number): number {
   let depth = 1;
@@ -42,6 +44,47 @@ export function statementsOf(text: string): Statement[] {
     }
   }
   return statements;
+}
+
+/** In PREPARE and in the body of a routine, $1 is not a parameter of the statement itself. */
+const takesParameters = ({ words }: Statement) => !["prepare", "create"].includes(words[0] ?? "");
+
+/** Returns the highest n of the $n in the text, or 0. */
+export function parameterCount(text: string): number {
+  const statements = statementsOf(text);
+  // The statements in BEGIN ATOMIC belong to a routine.
+  const body = statements.findIndex(({ words }) => words[0] === "create" && words.includes("atomic"));
+  const words = (body < 0 ? statements : statements.slice(0, body)).filter(takesParameters).flatMap((each) => each.words);
+  return words.reduce((most, word) => (/^\$\d+$/.test(word) ? Math.max(most, Number(word.slice(1))) : most), 0);
+}
+
+/** Replaces each $n with its value as a literal. */
+export function withLiterals(text: string, values: Cell[]): string {
+  const scanner = new RegExp(token);
+  let [written, end] = ["", 0];
+  for (let match = scanner.exec(text); match; match = scanner.exec(text)) {
+    if (match[0] === "/*") scanner.lastIndex = endOfComment(text, scanner.lastIndex);
+    const value = /^\$\d+$/.test(match[0]) ? values[Number(match[0].slice(1)) - 1] : undefined;
+    if (value === undefined) continue;
+    written += `${text.slice(end, match.index)}(${literal(value)})`;
+    end = scanner.lastIndex;
+  }
+  return written + text.slice(end);
+}
+
+/** Returns the name of the first table in the outermost FROM, without its schema. */
+export function firstTableOf(text: string): string | undefined {
+  const words = statementsOf(text)[0]?.words ?? [];
+  let depth = 0;
+  let place = words.findIndex((word, i) => {
+    depth += Number(word === "(") - Number(word === ")");
+    return depth === 0 && (word === "table" || (word === "from" && words[i - 1] !== "distinct"));
+  });
+  if (place < 0) return undefined;
+  place += words[place + 1] === "only" ? 2 : 1;
+  while (words[place + 1] === ".") place += 2;
+  const name = words[place] ?? "";
+  return /^["\p{L}_]/u.test(name) && words[place + 1] !== "(" ? name.replaceAll('"', "") : undefined;
 }
 
 /** Whether it has an UPDATE or DELETE without a WHERE of its own, also within WITH or behind EXPLAIN ANALYZE. */

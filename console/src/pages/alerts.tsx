@@ -1,7 +1,10 @@
 import { moment } from "../lib/format";
-import { useRows } from "../lib/hooks";
+import { groupBy } from "../lib/groups";
+import { useNodeRows } from "../lib/nodes";
+import { link } from "../lib/route";
 import { Badge, Card, Pending } from "../parts/basics";
 import { List } from "../parts/list";
+import { MissingNodes } from "../parts/nodes";
 
 interface Alert {
   name: string;
@@ -14,38 +17,63 @@ interface Alert {
 /** PhantomDBNoLeader is "No leader". */
 const inWords = (name: string) => name.replace("PhantomDB", "").replace(/\B[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
+/** These pages show more about the alerts whose names begin so. */
+const relatedPages = [
+  { names: /^PhantomDBSaga/, page: "sagas", text: "Open the sagas" },
+  { names: /^PhantomDB(Subscription|Slot)/, page: "replication", text: "Open the subscriptions and slots" },
+  { names: /^PhantomDBGoal/, page: "shards", text: "Open the shards and goals" },
+  { names: /^PhantomDB(NoLeader|NodeBehind)/, page: "cluster", text: "Open the cluster" },
+  { names: /^PhantomDB(LongLockWait|IdleTransaction|ManyConnections)/, page: "sessions", text: "Open the sessions" },
+  { names: /^PhantomDBNoRecentBackup/, page: "backups", text: "Open the backups" },
+];
+
+function RelatedPage({ name }: { name: string }) {
+  const related = relatedPages.find(({ names }) => names.test(name));
+  return related ? <a href={link(related.page)}>{related.text}</a> : null;
+}
+
+/** An alert that several nodes raise in the same words is shown once. */
 export function FiringAlerts() {
-  const alerts = useRows<Alert>("select * from phantom.alerts order by severity, since", { everySeconds: 5 });
+  const alerts = useNodeRows<Alert>("select * from phantom.alerts order by severity, since", { everySeconds: 5 });
   if (!alerts.rows) return <Pending of={alerts} />;
-  if (alerts.rows.length === 0)
-    return (
-      <p class="note good">
-        <strong>All is well.</strong> No alerts are firing.
-      </p>
-    );
+  const bySeverity = alerts.rows.toSorted((a, b) => a.severity.localeCompare(b.severity));
   return (
     <>
-      {alerts.rows.map(({ name, severity, since, summary, advice }) => (
-        <div key={name} class={`note ${severity === "critical" ? "bad" : "warn"}`}>
-          <p>
-            <strong>{inWords(name)}:</strong> {summary}
-          </p>
-          <p>{advice}</p>
-          <small>
-            {severity}, since {moment(since)}
-          </small>
-        </div>
-      ))}
+      <MissingNodes of={alerts} />
+      {alerts.rows.length === 0 && !alerts.failures?.length && (
+        <p class="note good">
+          <strong>All is well.</strong> No alerts are firing.
+        </p>
+      )}
+      {groupBy(bySeverity, ({ name, summary }) => name + summary).map((raised) => {
+        const [{ name, severity, since, summary, advice, node }] = raised;
+        return (
+          <div key={name + node} class={`note ${severity === "critical" ? "bad" : "warn"}`}>
+            <p>
+              <strong>{inWords(name)}:</strong> {summary}
+            </p>
+            <p>
+              {advice} <RelatedPage name={name} />
+            </p>
+            <small>
+              {severity}, since {moment(since)}
+              {node !== null && `, raised by node ${raised.map((each) => each.node).join(", ")}`}
+            </small>
+          </div>
+        );
+      })}
     </>
   );
 }
 
 export function Alerts() {
-  const watched = useRows<{ name: string; severity: string; fires: boolean }>(
+  const loaded = useNodeRows<{ name: string; severity: string; fires: boolean }>(
     `select labels->>'name' as name, labels->>'severity' as severity, value > 0 as fires
-     from phantom.metrics where family = 'phantomdb_alert' order by 3 desc, 2, 1`,
+     from phantom.metrics where family = 'phantomdb_alert' order by 2, 1`,
     { everySeconds: 10 },
   );
+  const firingFirst = loaded.rows?.toSorted((a, b) => Number(b.fires) - Number(a.fires));
+  const watched = { ...loaded, rows: firingFirst && groupBy(firingFirst, ({ name }) => name).map(([first]) => first) };
   return (
     <>
       <FiringAlerts />

@@ -1,6 +1,7 @@
 import { copy } from "../lib/export";
 import { count } from "../lib/format";
 import { type Action, useAction, useRows } from "../lib/hooks";
+import { link } from "../lib/route";
 import { Badge, Card, Figures, Pending, Progress } from "../parts/basics";
 import { confirmAndRun } from "../parts/dialog";
 import { figure, List } from "../parts/list";
@@ -15,7 +16,17 @@ interface Member {
   term: number;
   position: number | null;
   lag: number | null;
+  locality: string;
+  draining: boolean;
+  has_shards: boolean;
 }
+
+export const NodeState = ({ reachable, draining }: { reachable: boolean; draining: boolean }) => (
+  <>
+    <Badge tone={reachable ? "good" : "bad"}>{reachable ? "reachable" : "unreachable"}</Badge>{" "}
+    {draining && <Badge tone="warn">draining</Badge>}
+  </>
+);
 
 function Command({ title, text, command }: { title: string; text: string; command: string }) {
   return (
@@ -36,8 +47,8 @@ function Command({ title, text, command }: { title: string; text: string; comman
 /** A node's SQL port sends browsers on to its console. */
 function ConsoleLink({ node, clients }: Member) {
   return clients ? (
-    <a href={`http://${clients}/#/cluster`} target="_blank" rel="noreferrer">
-      Console of node {node}
+    <a href={`http://${clients}/#/cluster`} target="_blank" rel="noreferrer" aria-label={`Open the console of node ${node}`}>
+      Open
     </a>
   ) : null;
 }
@@ -83,8 +94,31 @@ function Controls({ member: { node, role, reachable }, action }: { member: Membe
   );
 }
 
+function UnmetGoals() {
+  const { rows = [] } = useRows<{ goal: string; problem: string }>(
+    "select goal, problem from phantom.goals where stated and not met",
+    {
+      everySeconds: 5,
+    },
+  );
+  return (
+    <>
+      {rows.map(({ goal, problem }) => (
+        <p key={goal} class="note warn">
+          <strong>The goal {goal} is not met.</strong> {problem} <a href={link("shards")}>Open the shards and goals</a>
+        </p>
+      ))}
+    </>
+  );
+}
+
 export function Cluster() {
-  const loaded = useRows<Member>("select * from phantom.cluster order by node", { everySeconds: 2 });
+  const loaded = useRows<Member>(
+    `select *, concat_ws('/', region, zone) as locality,
+       exists (select from phantom.goals where goal = 'copies' and stated and value <> 'all') as has_shards
+     from phantom.cluster order by node`,
+    { everySeconds: 2 },
+  );
   const action = useAction();
   const members = loaded.rows;
   if (!members) return <Pending of={loaded} />;
@@ -114,8 +148,9 @@ export function Cluster() {
       {leader && !leader.self && (
         <p class="note">Only the leader knows the replication lag, and only the leader can change the cluster's membership.</p>
       )}
+      <UnmetGoals />
       <Progress of={action} />
-      <Card title="Nodes">
+      <Card title="Nodes" tools={<a href={link("shards")}>Shards, goals and draining</a>}>
         <List<Member>
           of={loaded}
           id={(row) => row.node}
@@ -123,15 +158,20 @@ export function Cluster() {
           fields={[
             { title: "Node", value: (row) => row.node },
             { title: "Role", show: ({ role }) => <Badge tone={role === "leader" ? "accent" : undefined}>{role}</Badge> },
+            { title: "State", show: NodeState },
+            ...(members.some(({ locality }) => locality) ? [{ title: "Locality", value: (row: Member) => row.locality }] : []),
             {
-              title: "State",
-              show: ({ reachable }) => <Badge tone={reachable ? "good" : "bad"}>{reachable ? "reachable" : "unreachable"}</Badge>,
+              title: "Address",
+              value: (row) => row.clients,
+              show: ({ clients, address }) => (
+                <>
+                  {clients} <small>{address} for peers</small>
+                </>
+              ),
             },
-            { title: "Client address", value: (row) => row.clients },
-            { title: "Peer address", value: (row) => row.address },
             figure("Log position", (row) => row.position),
             figure("Entries behind", (row) => row.lag),
-            { title: "Console", kind: "wide", show: (row) => (row.self ? "this node" : <ConsoleLink {...row} />) },
+            { title: "Console", show: (row) => (row.self ? "this node" : <ConsoleLink {...row} />) },
             {
               title: "Actions",
               kind: "number",
@@ -142,8 +182,10 @@ export function Cluster() {
       </Card>
       <Command
         title="Add a node"
-        text="Run this on the new machine, with an empty directory and the cluster's TLS options. The node copies all data, then becomes a voter."
-        command={`phantomd --data DIRECTORY --listen HOST:5432 --node-id ${Math.max(...members.map(({ node }) => node)) + 1} --join ${contact.address} --cluster-listen HOST:7000`}
+        text={`Run this on the new machine, with an empty directory and the cluster's TLS options. ${
+          contact.has_shards ? "The node receives shards until it is as full as the others." : "The node copies all data."
+        } It becomes a voter if the goals need one.`}
+        command={`phantomd --data DIRECTORY --listen HOST:5432 --node-id ${Math.max(...members.map(({ node }) => node)) + 1} --join ${contact.address} --cluster-listen HOST:7000${contact.locality && " --place REGION/ZONE"}`}
       />
     </>
   );

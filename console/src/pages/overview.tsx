@@ -1,17 +1,26 @@
 import { useState } from "preact/hooks";
 import { age, bytes, count, duration, moment } from "../lib/format";
+import { sumOf } from "../lib/groups";
+import { combineHistories, type Point } from "../lib/history";
 import { useRows } from "../lib/hooks";
-import { Card, Choice, Empty, Figures, Pending, Problem } from "../parts/basics";
+import { isNoNodeQuery, type OnNode, useNodeRows } from "../lib/nodes";
+import { Badge, Card, Choice, Empty, Figures, Pending, Problem } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { Lines } from "../parts/lines";
 import { figure, List } from "../parts/list";
+import { MissingNodes, NodeChoice, nodeField, ofChosenNode } from "../parts/nodes";
 import { FiringAlerts } from "./alerts";
 import { StatementLink } from "./slow";
 
-/** Each line is a column of phantom.history. */
-const charts: { title: string; lines: Record<string, string>; format?: typeof count }[] = [
+/** Each line is a column of phantom.history. `across` names how the nodes are combined, where they are not added up. */
+const charts: { title: string; across?: string; lines: Record<string, string>; format?: typeof count }[] = [
   { title: "Statements per second", lines: { statements_per_second: "statements", errors_per_second: "errors" } },
-  { title: "Statement latency", lines: { p99_ms: "p99", p95_ms: "p95", p50_ms: "p50" }, format: duration },
+  {
+    title: "Statement latency",
+    across: "slowest node",
+    lines: { p99_ms: "p99", p95_ms: "p95", p50_ms: "p50" },
+    format: duration,
+  },
   {
     title: "Transactions, and what they wait for",
     lines: {
@@ -23,22 +32,55 @@ const charts: { title: string; lines: Record<string, string>; format?: typeof co
     },
   },
   { title: "Rows per second", lines: { rows_read_per_second: "read", rows_written_per_second: "written" } },
-  { title: "Free on disk", lines: { disk_free_bytes: "free" }, format: bytes },
+  { title: "Free on disk", across: "fullest node", lines: { disk_free_bytes: "free" }, format: bytes },
   { title: "Memory", lines: { memory_bytes: "in use" }, format: bytes },
 ];
 
-type Point = { at: number } & Record<string, number | null>;
-
 /** At most 360 points, each the highest of its interval, so that no peak is averaged away. */
-const historySql = `select max(at) as at, ${charts
+const historySql = `select floor(extract(epoch from at) / $2::int) as slot, max(at) as at, ${charts
   .flatMap(({ lines }) => Object.keys(lines))
   .map((name) => `max(${name}) as ${name}`)
   .join(", ")}
   from phantom.history where at > now() - $1::int * interval '1 minute'
-  group by floor(extract(epoch from at) * 6 / $1::int) order by 1`;
+  group by 1 order by 1`;
 
-const factsSql = `select now(), pg_postmaster_start_time() as started, pg_database_size(current_database()) as size,
-  (select count(*) from pg_catalog.pg_stat_activity) as sessions, current_setting('max_connections') as allowed`;
+interface Facts {
+  now: number;
+  started: number;
+  sessions: number;
+  allowed: number;
+  role: string | null;
+}
+
+const factsSql = `select now(), pg_postmaster_start_time() as started, (select role from phantom.cluster where self),
+  (select count(*) from pg_catalog.pg_stat_activity where ${isNoNodeQuery}) as sessions,
+  current_setting('max_connections')::int as allowed`;
+
+function Nodes({ nodes, facts, history }: { nodes: number[]; facts: (Facts & OnNode)[]; history: (Point & OnNode)[] }) {
+  const rows = nodes.map((node) => ({
+    node,
+    facts: facts.find((row) => row.node === node),
+    latest: history.findLast((point) => point.node === node),
+  }));
+  return (
+    <Card title="By node">
+      <List<(typeof rows)[number]>
+        of={{ rows }}
+        empty=""
+        fields={[
+          { title: "Node", value: (row) => row.node },
+          { title: "Role", show: (row) => row.facts?.role ?? <Badge tone="bad">no answer</Badge> },
+          figure("Statements per second", (row) => row.latest?.statements_per_second ?? null),
+          figure("p99 latency", (row) => row.latest?.p99_ms ?? null, duration),
+          figure("Sessions", (row) => row.facts?.sessions ?? null),
+          figure("Memory", (row) => row.latest?.memory_bytes ?? null, bytes),
+          figure("Free on disk", (row) => row.latest?.disk_free_bytes ?? null, bytes),
+          figure("Uptime", ({ facts }) => (facts ? facts.now - facts.started : null), age),
+        ]}
+      />
+    </Card>
+  );
+}
 
 interface Sampled {
   id: string;
@@ -49,7 +91,7 @@ interface Sampled {
 }
 
 function Minute({ at, onClose }: { at: number; onClose(): void }) {
-  const statements = useRows<Sampled>(
+  const statements = useNodeRows<Sampled>(
     `select queryid::text as id, min(query) as query, sum(sampled) as seconds, count(wait_event) as waiting, sum(1 - sampled) as slow
      from (select at, queryid, query, wait_event, 1 as sampled from phantom.samples
            union all select at, queryid, query, null, 0 from phantom.slow_statements) seen
@@ -58,11 +100,13 @@ function Minute({ at, onClose }: { at: number; onClose(): void }) {
   );
   return (
     <Dialog title={`The minute around ${moment(at)}`} onClose={onClose}>
-      <List<Sampled>
-        of={statements}
+      <MissingNodes of={statements} />
+      <List<Sampled & OnNode>
+        of={{ ...statements, rows: ofChosenNode(statements).rows?.toSorted((a, b) => b.seconds - a.seconds) }}
         empty="No statement was seen running. Sessions are sampled once a second, and samples are kept for an hour."
         fields={[
           { title: "Statement", kind: "wide", show: (row) => <StatementLink {...row} /> },
+          ...nodeField(statements),
           figure("Seconds", (row) => row.seconds),
           figure("Waiting", (row) => row.waiting),
           figure("Slow runs", (row) => row.slow),
@@ -80,31 +124,32 @@ function Minute({ at, onClose }: { at: number; onClose(): void }) {
 export default function Overview() {
   const [minutes, setMinutes] = useState("60");
   const [picked, setPicked] = useState<number>();
-  const history = useRows<Point>(historySql, { parameters: [minutes], everySeconds: 10 });
-  const { rows: [facts] = [], error } = useRows<{
-    now: number;
-    started: number;
-    size: number;
-    sessions: number;
-    allowed: string;
-  }>(factsSql, { everySeconds: 10 });
-  const points = history.rows ?? [];
+  const slotSeconds = Math.max(10, Number(minutes) / 6);
+  const history = useNodeRows<Point>(historySql, { parameters: [minutes, slotSeconds], everySeconds: 10 });
+  const allFacts = useNodeRows<Facts>(factsSql, { everySeconds: 10 });
+  const size = useRows<{ size: number }>("select pg_catalog.pg_database_size(current_database()) as size", { everySeconds: 10 });
+  const facts = ofChosenNode(allFacts).rows ?? [];
+  const isCombined = facts.length > 1;
+  const points = combineHistories(ofChosenNode(history).rows ?? []);
   const latest = points.at(-1);
   const peakOf = (column = "") => points.reduce((peak, point) => ((point[column] ?? 0) > (peak[column] ?? 0) ? point : peak)).at;
   return (
     <>
       <FiringAlerts />
-      <Problem error={error} />
+      <Problem error={allFacts.error} />
       <Figures
         of={{
           "Statements per second": count(latest?.statements_per_second),
-          "p99 latency": duration(latest?.p99_ms),
-          Sessions: facts ? `${facts.sessions} of ${facts.allowed}` : "–",
-          "This database": bytes(facts?.size),
-          "Free on disk": bytes(latest?.disk_free_bytes),
-          Uptime: age(facts && facts.now - facts.started),
+          [isCombined ? "Highest p99 latency" : "p99 latency"]: duration(latest?.p99_ms),
+          Sessions: facts.length ? `${sumOf(facts, (row) => row.sessions)} of ${sumOf(facts, (row) => row.allowed)}` : "–",
+          "This database": size.error ? "unavailable" : bytes(size.rows?.[0]?.size),
+          [isCombined ? "Least free on disk" : "Free on disk"]: bytes(latest?.disk_free_bytes),
+          [isCombined ? "Shortest uptime" : "Uptime"]: age(
+            facts.length ? Math.min(...facts.map((row) => row.now - row.started)) : null,
+          ),
         }}
       />
+      {!!allFacts.nodes?.length && <Nodes nodes={allFacts.nodes} facts={allFacts.rows ?? []} history={history.rows ?? []} />}
       <div class="row">
         <Choice
           label="Time shown"
@@ -117,6 +162,7 @@ export default function Overview() {
             ["1440", "Last day"],
           ]}
         />
+        <NodeChoice of={allFacts} />
         <span class="muted">Click a chart for the statements of that minute.</span>
       </div>
       {!history.rows ? (
@@ -125,10 +171,10 @@ export default function Overview() {
         <Empty>The server has just started. Charts begin after 20 seconds.</Empty>
       ) : (
         <div class="columns">
-          {charts.map(({ title, lines, format }) => (
+          {charts.map(({ title, across = "all nodes", lines, format }) => (
             <Card
               key={title}
-              title={title}
+              title={isCombined ? `${title}: ${across}` : title}
               tools={
                 format !== bytes && (
                   <button type="button" class="small" onClick={() => setPicked(peakOf(Object.keys(lines)[0]))}>

@@ -1,5 +1,5 @@
 import { graphlib, layout } from "@dagrejs/dagre";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { shortType, type Table, type TableColumn, useColumns, useTables } from "../lib/catalog";
 import { download } from "../lib/export";
 import { contains, plural, visible } from "../lib/format";
@@ -63,17 +63,22 @@ function boxOf(table: Table, all: TableColumn[]): Box {
   return { table, columns, x: 0, y: 0, width: characters * 7.3 + 22, height: headPixels + columns.length * linePixels + 8 };
 }
 
-/** Tables with foreign keys are laid out as a graph, the others in rows below it. */
-function arrange(tables: Table[], columns: TableColumn[], allKeys: ForeignKey[]) {
+/**
+ * Tables with foreign keys are laid out as a graph, the others in rows below it. The tables that nothing refers to are spread
+ * over `spread` columns, which makes the diagram wider and less tall.
+ */
+function arrange(tables: Table[], columns: TableColumn[], allKeys: ForeignKey[], spread: number) {
   const boxes = new Map(tables.map((table) => [table.oid, boxOf(table, columns)]));
   const keys = allKeys.flatMap((key) => {
     const [child, parent] = [boxes.get(key.child), boxes.get(key.parent)];
     return child && parent ? [{ key, child, parent }] : [];
   });
-  const graph = new graphlib.Graph().setGraph({ rankdir: "LR", ranksep: 64, nodesep: 28, marginx: 24, marginy: 24 });
+  const graph = new graphlib.Graph().setGraph({ rankdir: "LR", ranksep: 64, nodesep: 28, edgesep: 4, marginx: 24, marginy: 24 });
   const linked = new Set(keys.flatMap(({ child, parent }) => [child, parent]));
   for (const box of linked) graph.setNode(String(box.table.oid), box);
-  for (const { key } of keys) graph.setEdge(String(key.child), String(key.parent), {});
+  const leaves = [...linked].filter((box) => !keys.some(({ parent }) => parent === box));
+  for (const { key, child } of keys)
+    graph.setEdge(String(key.child), String(key.parent), { minlen: 1 + (Math.max(0, leaves.indexOf(child)) % spread) });
   if (linked.size > 0) layout(graph);
   for (const box of linked) Object.assign(box, { x: box.x - box.width / 2, y: box.y - box.height / 2 });
 
@@ -81,7 +86,7 @@ function arrange(tables: Table[], columns: TableColumn[], allKeys: ForeignKey[])
   let next = { x: 24, y: height };
   for (const box of boxes.values()) {
     if (linked.has(box)) continue;
-    if (next.x + box.width > Math.max(width, 1000)) next = { x: 24, y: height };
+    if (next.x + box.width > Math.max(width, 500 + 500 * spread)) next = { x: 24, y: height };
     Object.assign(box, next);
     next.x += box.width + 24;
     width = Math.max(width, next.x);
@@ -92,6 +97,19 @@ function arrange(tables: Table[], columns: TableColumn[], allKeys: ForeignKey[])
     return { key, path: pathOf(key, child, parent, points.length > 3 ? points.slice(1, -1) : []) };
   });
   return { boxes: [...boxes.values()], arrows, width, height };
+}
+
+/** Widens the diagram for as long as that makes it fit a usual window better. */
+function arrangeToFit(tables: Table[], columns: TableColumn[], keys: ForeignKey[]) {
+  const fitOf = ({ width, height }: { width: number; height: number }) => Math.min(1140 / width, 720 / height);
+  let best = arrange(tables, columns, keys, 1);
+  for (const spread of [2, 3, 5]) {
+    if (fitOf(best) >= 0.9) break;
+    const wider = arrange(tables, columns, keys, spread);
+    if (fitOf(wider) <= fitOf(best)) break;
+    best = wider;
+  }
+  return best;
 }
 
 /** Colours are attributes, so that the exported picture needs no style sheet. */
@@ -153,10 +171,12 @@ function Diagram({ tables, columns, keys }: { tables: Table[]; columns: TableCol
     return tables.filter(({ kind, label, oid }) => kind === "r" && (contains(label, search) || byColumn.has(oid)));
   }, [tables, columns, keys, chosen, search]);
   const { boxes, arrows, width, height } = useMemo(
-    () => arrange(wanted.slice(0, mostTables), columns, keys),
+    () => arrangeToFit(wanted.slice(0, mostTables), columns, keys),
     [wanted, columns, keys],
   );
-  const scale = zoom ?? Math.max(0.6, Math.min(1.1, frame.width / width));
+  // Scroll bars would shrink the frame, so the fitted diagram stays a little smaller than it.
+  const scale = zoom ?? Math.max(0.02, Math.min(1.1, (frame.width - 2) / width, (frame.height - 2) / height));
+  useLayoutEffect(() => setZoom(undefined), [chosen?.oid, search]);
   const stroke = colour("muted");
   return (
     <div class="card fill">
@@ -179,6 +199,9 @@ function Diagram({ tables, columns, keys }: { tables: Table[]; columns: TableCol
         </button>
         <button type="button" aria-label="Zoom in" onClick={() => setZoom(scale * 1.25)}>
           +
+        </button>
+        <button type="button" disabled={zoom === undefined} onClick={() => setZoom(undefined)}>
+          Fit
         </button>
         <button
           type="button"

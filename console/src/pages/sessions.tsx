@@ -1,13 +1,16 @@
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
 import { age, contains, count } from "../lib/format";
+import { groupBy } from "../lib/groups";
 import { type Action, useAction, useRows } from "../lib/hooks";
+import { isNoNodeQuery, type OnNode, useNodeRows } from "../lib/nodes";
 import { Badge, Card, Check, Empty, Pending, Progress, Search } from "../parts/basics";
-import { confirmAndRun } from "../parts/dialog";
+import { confirm } from "../parts/dialog";
 import { figure, filtered, List } from "../parts/list";
+import { MissingNodes, NodeChoice, nodeField, ofChosenNode, onNode } from "../parts/nodes";
 import { RunningPlan } from "../parts/operators";
 
-interface Activity {
+interface Activity extends OnNode {
   now: number;
   pid: number;
   usename: string;
@@ -24,8 +27,8 @@ interface Activity {
   total: number | null;
 }
 
-/** A transaction of typed C++ code has no pid. */
-interface Wait {
+/** A transaction of typed C++ code has no pid, and neither has one that another node runs. */
+interface Wait extends OnNode {
   now: number;
   pid: number | null;
   usename: string | null;
@@ -50,45 +53,47 @@ function waitersOf(blocker: number | null, waits: Wait[], seen = new Set([blocke
   return direct.map((wait) => ({ wait, behind: waitersOf(wait.pid, waits, seen) }));
 }
 
-const nameOf = (pid: number | null, user: string | null) =>
-  pid === null ? "The embedding program" : `Session ${pid} of ${user}`;
+function nameOf(node: number | null, pid: number | null, user: string | null): string {
+  if (pid !== null) return `Session ${pid} of ${user}${onNode(node)}`;
+  return node === null ? "The embedding program" : "A transaction of another node, or of an embedding program";
+}
 
 /** The session whose statement is looked into. */
-const watched = signal<number>();
-const watch = (pid?: number) => {
-  watched.value = pid;
+const watched = signal<OnNode & { pid: number }>();
+const watch = (session?: OnNode & { pid: number }) => {
+  watched.value = session;
 };
 
-function Controls({ pid, isActive, action }: { pid: number | null; isActive: boolean; action: Action }) {
+/** Each node numbers its own sessions, so a pid means nothing without its node. */
+function Controls({ node, pid, isActive, action }: OnNode & { pid: number | null; isActive: boolean; action: Action }) {
   if (pid === null) return null;
+  const name = `${pid}${onNode(node)}`;
+  const signalWith = (sql: string, done: string) =>
+    action.run(async (session) => {
+      const [answer] = await session.rowsOn<{ found: boolean }>(node, `${sql} as found`);
+      return answer?.found ? done : `Session ${name} has already ended.`;
+    });
   const cancel = () =>
-    action.run((session) =>
-      session.result(`select pg_catalog.pg_cancel_backend(${pid})`).then(() => `The statement of session ${pid} was cancelled.`),
-    );
-  const end = () =>
-    confirmAndRun(
-      action,
-      {
-        title: `End session ${pid}?`,
-        text: "Its transaction is rolled back, and its client loses the connection.",
-        sql: `select pg_catalog.pg_terminate_backend(${pid})`,
-        verb: "End session",
-      },
-      `Session ${pid} was ended.`,
-    );
+    signalWith(`select pg_catalog.pg_cancel_backend(${pid})`, `The statement of session ${name} was cancelled.`);
+  async function end() {
+    const sql = `select pg_catalog.pg_terminate_backend(${pid})`;
+    const text = "Its transaction is rolled back, and its client loses the connection.";
+    if (await confirm({ title: `End session ${name}?`, text, sql, verb: "End session" }))
+      await signalWith(sql, `Session ${name} was ended.`);
+  }
   return (
     <span class="row end">
       {isActive && (
-        <button type="button" class="small" aria-label={`Look inside session ${pid}`} onClick={() => watch(pid)}>
+        <button type="button" class="small" aria-label={`Look inside session ${name}`} onClick={() => watch({ node, pid })}>
           Look inside
         </button>
       )}
       {isActive && (
-        <button type="button" class="small" aria-label={`Cancel the statement of session ${pid}`} onClick={cancel}>
+        <button type="button" class="small" aria-label={`Cancel the statement of session ${name}`} onClick={cancel}>
           Cancel
         </button>
       )}
-      <button type="button" class="small" aria-label={`End session ${pid}`} onClick={end}>
+      <button type="button" class="small" aria-label={`End session ${name}`} onClick={end}>
         End
       </button>
     </span>
@@ -103,11 +108,11 @@ function Waiters({ branches, action }: { branches: Branch[]; action: Action }) {
         <li key={wait.pid}>
           <div class="row">
             <Badge tone="warn">waiting</Badge>
-            <strong>{nameOf(wait.pid, wait.usename)}</strong>
+            <strong>{nameOf(wait.node, wait.pid, wait.usename)}</strong>
             <span class="grow muted">
               {age(wait.now - wait.waiting_since)} for {wait.lock}
             </span>
-            <Controls pid={wait.pid} isActive action={action} />
+            <Controls node={wait.node} pid={wait.pid} isActive action={action} />
           </div>
           <span class="sql">{wait.query}</span>
           <Waiters branches={behind} action={action} />
@@ -117,11 +122,21 @@ function Waiters({ branches, action }: { branches: Branch[]; action: Action }) {
   );
 }
 
-function Blockers({ action }: { action: Action }) {
-  const loaded = useRows<Wait>("select now(), * from phantom.blocking order by waiting_since", { everySeconds: 2 });
-  const waits = loaded.rows;
-  if (!waits) return <Pending of={loaded} />;
-  if (waits.length === 0) return <Empty>No session is waiting for a lock.</Empty>;
+function LockWaits({ action }: { action: Action }) {
+  const loaded = useNodeRows<Wait>("select now(), * from phantom.blocking order by waiting_since", { everySeconds: 2 });
+  if (!loaded.rows) return <Pending of={loaded} />;
+  if (loaded.rows.length === 0) return <Empty>No session is waiting for a lock.</Empty>;
+  return (
+    <>
+      {groupBy(loaded.rows, ({ node }) => node).map((waits) => (
+        <Blockers key={waits[0].node} waits={waits} action={action} />
+      ))}
+    </>
+  );
+}
+
+/** Shows the waits of one node. */
+function Blockers({ waits, action }: { waits: Wait[]; action: Action }) {
   const blockers = [...new Map(waits.map((wait) => [wait.blocking_pid, wait])).values()];
   const roots = blockers.filter(({ blocking_pid }) => blocking_pid === null || !waits.some(({ pid }) => pid === blocking_pid));
   // In a deadlock that is not yet broken, everybody waits.
@@ -131,12 +146,12 @@ function Blockers({ action }: { action: Action }) {
         <li key={root.blocking_pid}>
           <div class="row">
             <Badge tone="bad">blocking</Badge>
-            <strong>{nameOf(root.blocking_pid, root.blocking_usename)}</strong>
+            <strong>{nameOf(root.node, root.blocking_pid, root.blocking_usename)}</strong>
             <span class="grow muted">
               {root.blocking_state}
               {root.blocking_xact_start && `, started ${age(root.now - root.blocking_xact_start)} ago`}
             </span>
-            <Controls pid={root.blocking_pid} isActive={root.blocking_state === "active"} action={action} />
+            <Controls node={root.node} pid={root.blocking_pid} isActive={root.blocking_state === "active"} action={action} />
           </div>
           <span class="sql">{root.blocking_query}</span>
           <Waiters branches={waitersOf(root.blocking_pid, waits)} action={action} />
@@ -158,28 +173,34 @@ export function Sessions() {
   const action = useAction();
   const [search, setSearch] = useState("");
   const [showsIdle, setShowsIdle] = useState(true);
-  const sessions = useRows<Activity>(
+  const sessions = useNodeRows<Activity>(
     `select now(), a.*, activity, done, total from pg_catalog.pg_stat_activity a left join phantom.progress using (pid)
-      where pid <> pg_backend_pid() order by pid`,
+      where pid <> pg_backend_pid() and ${isNoNodeQuery} order by pid`,
     { everySeconds: 2 },
   );
+  // This session asks the nodes, and ending it would end the login.
+  const [own] =
+    useRows<OnNode & { pid: number }>("select pg_backend_pid() as pid, (select node from phantom.cluster where self)").rows ?? [];
   const shown = filtered(
-    sessions,
+    ofChosenNode(sessions),
     (row) =>
+      (row.pid !== own?.pid || row.node !== own.node) &&
       (showsIdle || row.state !== "idle") &&
       contains([row.pid, row.usename, row.datname, row.application_name, row.query].join(" "), search),
   );
   return (
     <>
       <Progress of={action} />
-      {watched.value !== undefined && <RunningPlan pid={watched.value} onClose={() => watch()} />}
+      <MissingNodes of={sessions} />
+      {watched.value && <RunningPlan {...watched.value} onClose={() => watch()} />}
       <Card title="Lock waits">
-        <Blockers action={action} />
+        <LockWaits action={action} />
       </Card>
       <Card
         title="Other sessions"
         tools={
           <>
+            <NodeChoice of={sessions} />
             <Check label="Idle sessions" value={showsIdle} onChange={setShowsIdle} />
             <Search label="Filter sessions" value={search} onChange={setSearch} />
           </>
@@ -187,9 +208,10 @@ export function Sessions() {
       >
         <List<Activity>
           of={shown}
-          id={(row) => row.pid}
+          id={(row) => `${row.node} ${row.pid}`}
           empty="No sessions match."
           fields={[
+            ...nodeField(sessions),
             { title: "Session", value: (row) => row.pid },
             {
               title: "User",
@@ -225,7 +247,7 @@ export function Sessions() {
             {
               title: "Actions",
               kind: "number",
-              show: (row) => <Controls pid={row.pid} isActive={row.state === "active"} action={action} />,
+              show: (row) => <Controls node={row.node} pid={row.pid} isActive={row.state === "active"} action={action} />,
             },
           ]}
         />

@@ -1,16 +1,19 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { contains, count, duration } from "../lib/format";
-import { useAction, useRows } from "../lib/hooks";
+import { groupBy, sumOf } from "../lib/groups";
+import { useAction } from "../lib/hooks";
+import { type OnNode, useNodeRows } from "../lib/nodes";
 import { openInEditor } from "../lib/notebook";
 import type { Explained } from "../lib/profile";
 import { link, route } from "../lib/route";
 import { Advice } from "../parts/advice";
 import { Bar, Card, Check, Empty, Figures, Pending, Progress, Search } from "../parts/basics";
-import { confirmAndRun } from "../parts/dialog";
+import { confirm } from "../parts/dialog";
 import { figure, filtered, List } from "../parts/list";
+import { MissingNodes, NodeChoice, ofChosenNode, onNode } from "../parts/nodes";
 import { Plan, PlanExports } from "../parts/plan";
-import { isAboutData, type Run, runFields, runsSql, StatementLink } from "./slow";
+import { isAboutData, newestFirst, type Run, runFields, runsSql, StatementLink } from "./slow";
 
 interface Statement {
   id: string | null;
@@ -30,20 +33,27 @@ const columns = "queryid::text as id, query, usename, datname, calls, errors, ro
 
 function OneStatement({ id }: { id: string }) {
   const options = { parameters: [id], everySeconds: 10 };
-  const uses = useRows<Statement & { plan: Explained | null }>(
+  const uses = useNodeRows<Statement & { plan: Explained | null }>(
     `select ${columns}, plan from phantom.statements where queryid = $1 order by datname <> current_database(), total_ms desc`,
     options,
   );
-  const runs = useRows<Run>(`${runsSql} where queryid = $1 order by run desc limit 20`, options);
+  const runs = useNodeRows<Run>(`${runsSql} where queryid = $1 order by run desc limit 20`, options);
   if (!uses.rows) return <Pending of={uses} />;
   const [first] = uses.rows;
-  if (!first) return <Empty>There are no statistics for this statement. It may still be running.</Empty>;
+  if (!first)
+    return (
+      <>
+        <MissingNodes of={uses} />
+        <Empty>There are no statistics for this statement. It may still be running.</Empty>
+      </>
+    );
   const plan = uses.rows.find((use) => use.plan)?.plan;
   return (
     <>
       <p>
         <a href={link("statements")}>← All statements</a>
       </p>
+      <MissingNodes of={uses} />
       <Card
         title="Statement"
         tools={
@@ -56,9 +66,10 @@ function OneStatement({ id }: { id: string }) {
       </Card>
       {uses.rows.map((use, i, all) => (
         <Fragment key={i}>
-          {all.length > 1 && (
+          {(all.length > 1 || use.node !== null) && (
             <h2>
               {use.usename} in {use.datname}
+              {onNode(use.node)}
             </h2>
           )}
           <Figures
@@ -77,40 +88,63 @@ function OneStatement({ id }: { id: string }) {
         {plan ? <Plan of={plan} /> : <Empty>No plan is kept. Explain the statement in the editor.</Empty>}
       </Card>
       <Card title="Last slow runs">
-        <List of={runs} fields={runFields} empty="No run was slow." />
+        <List of={newestFirst(runs)} fields={runFields(runs)} empty="No run was slow." />
       </Card>
     </>
   );
 }
 
+type Combined = Statement & { nodes: string };
+
+/** Adds up the nodes' figures for each statement and role. Percentiles cannot be added, so they are the highest of any node. */
+function combine(rows: (Statement & OnNode)[]): Combined[] {
+  return groupBy(rows, ({ id, usename }) => JSON.stringify([id, usename]))
+    .map((uses) => ({
+      ...uses[0],
+      nodes: [...new Set(uses.map(({ node }) => node))].join(", "),
+      calls: sumOf(uses, (use) => use.calls),
+      errors: sumOf(uses, (use) => use.errors),
+      rows: sumOf(uses, (use) => use.rows),
+      total_ms: sumOf(uses, (use) => use.total_ms),
+      p50_ms: Math.max(...uses.map((use) => use.p50_ms)),
+      p99_ms: Math.max(...uses.map((use) => use.p99_ms)),
+    }))
+    .sort((a, b) => b.total_ms - a.total_ms);
+}
+
 function AllStatements() {
   const [search, setSearch] = useState("");
   const [showsAll, setShowsAll] = useState(false);
-  const statements = useRows<Statement>(
+  const statements = useNodeRows<Statement>(
     `select ${columns} from phantom.statements where datname = current_database() and ${showsAll || isAboutData} order by total_ms desc`,
     { everySeconds: 10 },
   );
   const action = useAction();
-  const total = statements.rows?.reduce((sum, row) => sum + row.total_ms, 0) ?? 0;
-  const reset = () =>
-    confirmAndRun(
-      action,
-      {
-        title: "Reset the statistics?",
-        text: "This clears the statement statistics, slow runs and index advice of all databases.",
-        sql: "select pg_catalog.pg_stat_statements_reset()",
-        verb: "Reset",
-      },
-      "The statistics were reset.",
-    );
+  const shown = ofChosenNode(statements).rows;
+  const rows = shown && combine(shown);
+  const total = sumOf(rows ?? [], (row) => row.total_ms);
+  const isCluster = !!statements.nodes?.length;
+  async function reset() {
+    const sql = "select pg_catalog.pg_stat_statements_reset()";
+    const text = `This clears the statement statistics, slow runs and index advice of all databases${isCluster ? " on all nodes" : ""}.`;
+    if (!(await confirm({ title: "Reset the statistics?", text, sql, verb: "Reset" }))) return;
+    await action.run(async (session) => {
+      const answers = await session.onNodes(sql);
+      const failed = answers.filter(({ error }) => error);
+      if (failed.length === answers.length) throw failed[0]?.error;
+      return `The statistics were reset${failed.length ? `, except on node ${failed.map(({ node }) => node).join(", ")}` : ""}.`;
+    });
+  }
   return (
     <>
+      <MissingNodes of={statements} />
       <Advice keeps={(advice) => advice.action === "create"} />
       <Progress of={action} />
       <Card
         title="Where the time goes"
         tools={
           <>
+            <NodeChoice of={statements} />
             <Check label="Catalog queries" value={showsAll} onChange={setShowsAll} />
             <Search label="Filter statements" value={search} onChange={setSearch} />
             <button type="button" onClick={reset}>
@@ -119,12 +153,13 @@ function AllStatements() {
           </>
         }
       >
-        <List<Statement>
-          of={filtered(statements, ({ query }) => contains(query, search))}
+        <List<Combined>
+          of={filtered({ rows, error: statements.error }, ({ query }) => contains(query, search))}
           empty="No matching statement has run in this database."
           fields={[
             { title: "Statement", kind: "wide", show: (row) => <StatementLink {...row} /> },
             { title: "User", value: (row) => row.usename },
+            ...(isCluster ? [{ title: "Nodes", value: (row: Combined) => row.nodes }] : []),
             {
               title: "Total time",
               kind: "number",
@@ -142,6 +177,9 @@ function AllStatements() {
             figure("Errors", (row) => row.errors || null),
           ]}
         />
+        {isCluster && (
+          <p class="toolbar muted">For a statement that ran on several nodes, p50 and p99 are those of the slowest.</p>
+        )}
       </Card>
       <Advice keeps={(advice) => advice.action === "drop"} />
     </>

@@ -85,6 +85,39 @@ export function Search({ label, value, onChange }: { label: string; value: strin
   );
 }
 
+/** A text field with its label above it. */
+export function Text(props: {
+  label: string;
+  value: string;
+  onChange(value: string): void;
+  placeholder?: string;
+  required?: boolean;
+  list?: string;
+  type?: "password" | "number" | "date";
+}) {
+  const { label, onChange, type, ...attributes } = props;
+  return (
+    <label class="grow">
+      {label}
+      <input
+        {...attributes}
+        type={type as "text"}
+        autocomplete={type === "password" ? "new-password" : "off"}
+        onInput={(event) => onChange(event.currentTarget.value)}
+      />
+    </label>
+  );
+}
+
+/** A button in a row of a list. `of` completes its name for those who do not see the row. */
+export function RowButton({ text, of, onClick }: { text: string; of: string; onClick(): void }) {
+  return (
+    <button type="button" class="small" aria-label={`${text} ${of}`} onClick={onClick}>
+      {text}
+    </button>
+  );
+}
+
 export function Check({ label, value, onChange }: { label: string; value: boolean; onChange(value: boolean): void }) {
   return (
     <label class="row">
@@ -115,6 +148,14 @@ export function Choice(props: {
     </select>
   );
 }
+
+/** A `Choice` with its label above it. */
+export const LabeledChoice = (props: Parameters<typeof Choice>[0]) => (
+  <div class="labeled grow">
+    <span aria-hidden="true">{props.label}</span>
+    <Choice {...props} />
+  </div>
+);
 
 /** `onSubmit` gets a function that gives the text of a field by its name. */
 export function Form(props: Parent & { class?: string; onSubmit(field: (name: string) => string): void }) {

@@ -1,5 +1,6 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { withoutReordering } from "../lib/format";
 import type { Action } from "../lib/hooks";
 import type { Parent } from "./basics";
 
@@ -61,7 +62,7 @@ export function Confirmation() {
   return (
     <Dialog title={question.title} onClose={answer(false)}>
       <p>{question.text}</p>
-      {question.sql && <pre>{question.sql}</pre>}
+      {question.sql && <pre>{withoutReordering(question.sql)}</pre>}
       <Buttons onCancel={answer(false)}>
         <button type="button" class="danger" onClick={answer(true)}>
           {question.verb}

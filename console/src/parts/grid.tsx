@@ -1,10 +1,11 @@
 // biome-ignore-all lint/a11y/noNoninteractiveElementToInteractiveRole: a table with the role grid is ARIA's pattern for this
 import { useId, useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { type Cell, type Column, isNumeric } from "../lib/api";
+import type { Cell, Column } from "../lib/api";
 import { shortType } from "../lib/catalog";
 import { copy } from "../lib/export";
 import { visible } from "../lib/format";
 import { useSize } from "../lib/hooks";
+import { indentJson, isNumeric } from "../lib/values";
 import { Dialog } from "./dialog";
 import { ariaSort, type Order } from "./list";
 
@@ -20,9 +21,11 @@ interface Props {
   rows: (Cell | undefined)[][];
   /** What stands before each row, where they are not counted from 1. */
   numbers?: number[];
-  order?: Order;
-  onSort?(column: string): void;
-  onSelect?(row: number): void;
+  order?: Order<number>;
+  onSort?(column: number): void;
+  onSelect?(row: number, column: number): void;
+  /** Returns the address of the row that a cell refers to. */
+  linkOf?(row: number, column: number): string | undefined;
   /** Enter or a double click. Without it, the whole value is shown. */
   onOpen?(row: number, column: number): void;
   markOf?(row: number, column: number): "changed" | "deleted" | undefined;
@@ -43,14 +46,17 @@ function Value({ cell, type, mark }: { cell: Cell | undefined; type: string; mar
   return mark === "deleted" ? <del>{text}</del> : <ins>{text}</ins>;
 }
 
+/** Selecting a cell may scroll the grid, which would move a link away before the click ends. */
+const keepInPlace = (event: MouseEvent) => event.stopPropagation();
+
 /** Rows of a result. Only those in sight are elements; arrow keys walk the cells. */
-export function Grid({ label, columns, rows, numbers, order, onSort, onSelect, onOpen, markOf }: Props) {
+export function Grid({ label, columns, rows, numbers, order, onSort, onSelect, onOpen, markOf, linkOf }: Props) {
   const id = useId();
   const { ref, height } = useSize();
   const [top, setTop] = useState(0);
   const [[lastRow, column], setPlace] = useState<[number, number]>([0, 0]);
   const row = Math.max(0, Math.min(lastRow, rows.length - 1));
-  useLayoutEffect(() => onSelect?.(row), [onSelect, row]);
+  useLayoutEffect(() => onSelect?.(row, column), [row, column]);
   const [isOpen, setOpen] = useState(false);
   const widths = useMemo(() => widthsOf(columns, rows, numbers?.at(-1)), [columns, rows]);
   const edge = (place: number) => widths.slice(0, place + 1).reduce((sum, width) => sum + width);
@@ -113,9 +119,9 @@ export function Grid({ label, columns, rows, numbers, order, onSort, onSelect, o
                 <span class="unseen">Row</span>
               </th>
               {columns.map(({ name, type }, x) => (
-                <th key={x} scope="col" class={isNumeric(type) ? "number" : ""} aria-sort={ariaSort(order, name)}>
+                <th key={x} scope="col" class={isNumeric(type) ? "number" : ""} aria-sort={ariaSort(order, x)}>
                   {onSort ? (
-                    <button type="button" class="plain" onClick={() => onSort(name)}>
+                    <button type="button" class="plain" onClick={() => onSort(x)}>
                       {visible(name)}
                     </button>
                   ) : (
@@ -140,6 +146,17 @@ export function Grid({ label, columns, rows, numbers, order, onSort, onSelect, o
                     onDblClick={open}
                   >
                     <Value type={type} cell={rows[y]?.[x]} mark={markOf?.(y, x)} />
+                    {linkOf?.(y, x) && (
+                      <a
+                        class="reference"
+                        href={linkOf(y, x)}
+                        tabIndex={-1}
+                        title="Open the row that this refers to"
+                        onMouseDown={keepInPlace}
+                      >
+                        →
+                      </a>
+                    )}
                   </td>
                 ))}
               </tr>
@@ -149,7 +166,7 @@ export function Grid({ label, columns, rows, numbers, order, onSort, onSelect, o
       </div>
       {isOpen && (
         <Dialog title={`${columns[column]?.name}, row ${row + 1}`} onClose={() => setOpen(false)}>
-          <pre>{value ?? <i>NULL</i>}</pre>
+          <pre>{value == null ? <i>NULL</i> : columns[column]?.type === "jsonb" ? indentJson(value) : value}</pre>
           <div class="row end">
             <button type="button" onClick={() => copy(value ?? "")}>
               Copy

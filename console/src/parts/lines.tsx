@@ -16,11 +16,13 @@ interface Props {
   series: Series[];
   height?: number;
   asPoints?: boolean;
+  /** The series are peers, and each may lack some values of x. */
+  areGroups?: boolean;
   format?(value: number | null): string;
   onPick?(x: number): void;
 }
 
-export const seriesColour = (index: number) => `series-${index % 5}`;
+export const seriesColour = (index: number) => `series-${index % 10}`;
 const dashes = [[], [7, 3], [2, 3], [10, 3, 2, 3], [4, 6]];
 
 function timeTicks(_: uPlot, ticks: number[], _axis: number, _space: number, stepMs: number): string[] {
@@ -29,7 +31,7 @@ function timeTicks(_: uPlot, ticks: number[], _axis: number, _space: number, ste
   return ticks.map((tick) => moment(tick).slice(spansDays ? 5 : 11, stepMs < 60_000 ? 19 : 16));
 }
 
-function optionsOf({ xName, series, height = 170, asPoints, format = count }: Props, width: number): uPlot.Options {
+function optionsOf({ xName, series, height = 170, asPoints, areGroups, format = count }: Props, width: number): uPlot.Options {
   const today = moment(Date.now()).slice(0, 10);
   const axis = {
     stroke: colour("muted"),
@@ -60,7 +62,11 @@ function optionsOf({ xName, series, height = 170, asPoints, format = count }: Pr
       },
       ...series.map(({ name }, i) => {
         const stroke = colour(seriesColour(i));
-        const line = { dash: dashes[i % dashes.length], fill: i === 0 ? `${stroke}18` : undefined };
+        const line = {
+          dash: dashes[i % dashes.length],
+          spanGaps: areGroups,
+          fill: i === 0 && !areGroups ? `${stroke}18` : undefined,
+        };
         return {
           label: name,
           stroke,

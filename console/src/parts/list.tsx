@@ -17,7 +17,7 @@ export function figure<Row>(title: string, value: (row: Row) => number | null, f
   return { title, value, show: (row) => format(value(row)), kind: "number" };
 }
 
-export function time<Row>(title: string, value: (row: Row) => number): Field<Row> {
+export function time<Row>(title: string, value: (row: Row) => number | null): Field<Row> {
   return { title, value, show: (row) => moment(value(row)) };
 }
 
@@ -26,11 +26,11 @@ export const filtered = <Row,>(loaded: Loaded<Row>, keeps: (row: Row) => boolean
   rows: loaded.rows?.filter(keeps),
 });
 
-export interface Order {
-  by: string;
+export interface Order<Column = string> {
+  by: Column;
   descends: boolean;
 }
-export const ariaSort = (order: Order | undefined, name: string) =>
+export const ariaSort = <Column,>(order: Order<Column> | undefined, name: Column) =>
   order?.by !== name ? undefined : order.descends ? "descending" : "ascending";
 
 const pageRows = 200;
@@ -57,7 +57,7 @@ export function List<Row>({
     return (Number(left > right) - Number(left < right)) * (order?.descends ? -1 : 1);
   });
   return (
-    <div class="list">
+    <div class="list stacks">
       <table>
         <thead>
           <tr>
@@ -82,7 +82,7 @@ export function List<Row>({
           {rows.slice(0, limit).map((row, i) => (
             <tr key={id?.(row) ?? i}>
               {fields.map((field) => (
-                <td key={field.title} class={field.kind}>
+                <td key={field.title} class={field.kind} data-title={field.title}>
                   {(field.show ?? field.value)?.(row)}
                 </td>
               ))}

@@ -1,10 +1,11 @@
 // The operators of a statement that is under way, as phantom.running_plans and phantom.debug_operators list them.
 import { useRef } from "preact/hooks";
 import { count } from "../lib/format";
-import { useRows } from "../lib/hooks";
+import { type OnNode, useRowsOn } from "../lib/nodes";
 import { Badge, Empty, Pending, type Tone } from "./basics";
 import { Dialog } from "./dialog";
 import { figure, List } from "./list";
+import { onNode } from "./nodes";
 import { Indented } from "./profile";
 
 export interface Progress {
@@ -28,15 +29,16 @@ export const OperatorState = ({ state }: { state: string }) => (
 );
 
 /** The statement that another session runs now, without stopping it. */
-export function RunningPlan({ pid, onClose }: { pid: number; onClose(): void }) {
-  const loaded = useRows<Progress & { query: string }>(
+export function RunningPlan({ pid, node, onClose }: OnNode & { pid: number; onClose(): void }) {
+  const loaded = useRowsOn<Progress & { query: string }>(
+    node,
     `select p.*, a.query from phantom.running_plans p join pg_catalog.pg_stat_activity a using (pid) where pid = $1 order by operator`,
     { parameters: [pid], everySeconds: 0.5 },
   );
   const last = useRef<typeof loaded.rows>(undefined);
   if (loaded.rows?.length) last.current = loaded.rows;
   return (
-    <Dialog title={`Inside session ${pid}`} onClose={onClose}>
+    <Dialog title={`Inside session ${pid}${onNode(node)}`} onClose={onClose}>
       {!loaded.rows && <Pending of={loaded} />}
       {loaded.rows && !last.current && <Empty>The session is not running a statement that has a plan.</Empty>}
       {last.current && (

@@ -50,11 +50,15 @@ export function Flames({ steps }: { steps: Step[] }) {
       <figcaption class="row">
         <strong>Where the time went</strong>
         <span class="grow muted">Colour marks an operator's own time.</span>
-        {timeKinds.map(({ name }, kind) => (
-          <span key={name}>
-            <span class={`swatch kind-${kind}`} /> {name} {duration(sum(steps.map(({ parts }) => parts[kind] ?? 0)))}
-          </span>
-        ))}
+        {timeKinds.map(({ name, key }, kind) => {
+          const ms = sum(steps.map(({ parts }) => parts[kind] ?? 0));
+          if (key === "Own Node Wait Time" && ms === 0) return null;
+          return (
+            <span key={name}>
+              <span class={`swatch kind-${kind}`} /> {name} {duration(ms)}
+            </span>
+          );
+        })}
       </figcaption>
       <div
         role="img"

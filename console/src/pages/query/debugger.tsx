@@ -1,11 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { age, count, duration, plural } from "../../lib/format";
 import { useRows } from "../../lib/hooks";
+import { isRunning } from "../../lib/notebook";
 import { Badge, Bar, Empty, Form, type Parent } from "../../parts/basics";
 import { Grid } from "../../parts/grid";
 import { OperatorState, type Progress, progressSql } from "../../parts/operators";
 import { Indented } from "../../parts/profile";
-import { isRunning, problem } from "./runner";
+import { problem } from "./runner";
 import { chosen, type Debugged, debug, debugged, move, type Operator } from "./stepper";
 
 function Move({ call, title, tone, children }: Parent & { call: string; title: string; tone?: string }) {

@@ -13,13 +13,13 @@ import {
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { PostgreSQL } from "@codemirror/lang-sql";
 import { bracketMatching, syntaxHighlighting, syntaxTree } from "@codemirror/language";
-import { StateEffect, StateField } from "@codemirror/state";
+import { EditorState, StateEffect, StateField } from "@codemirror/state";
 import { Decoration, EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 import { editorSession } from "../../lib/login";
-import { draft } from "../../lib/notebook";
+import { changeTab, currentTab, editorTabs, isRunning } from "../../lib/notebook";
 import { statementsOf } from "../../lib/sql";
-import { explain, isRunning, noteFailure, run } from "./runner";
+import { explain, noteFailure, run } from "./runner";
 import { debug } from "./stepper";
 
 /** The server counts characters, the editor UTF-16 units. */
@@ -113,38 +113,56 @@ const binding = (key: string, act: (view: EditorView) => Promise<void>) => ({
 });
 
 /** Tab takes a completion; without one it leaves the editor, as it does any field. */
-export const editor = new EditorView({
-  doc: draft.get(),
-  extensions: [
-    EditorView.cspNonce.of(document.querySelector<HTMLElement>("link[nonce]")?.nonce ?? ""),
-    EditorView.contentAttributes.of({ "aria-label": "SQL", tabindex: "0" }),
-    EditorView.updateListener.of((update) => update.docChanged && draft.set(update.state.doc.toString())),
-    EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
-    EditorView.lineWrapping,
-    keymap.of([
-      binding("Mod-Enter", (view) => runIn(view, "all")),
-      binding("Shift-Mod-Enter", (view) => runIn(view, "statement")),
-      binding("Alt-Enter", (view) => explainIn(view, false)),
-      binding("Shift-Alt-Enter", (view) => explainIn(view, true)),
-      { key: "Tab", run: acceptCompletion },
-      { key: "ArrowDown", run: moveCompletionSelection(true) },
-      { key: "ArrowUp", run: moveCompletionSelection(false) },
-      { key: "Escape", run: closeCompletion },
-      { key: "Ctrl-Space", run: startCompletion },
-      ...closeBracketsKeymap,
-      ...defaultKeymap,
-      ...historyKeymap,
-    ]),
-    // Enter stays a new line: an alias at the end of a line must not become the keyword that begins like it.
-    autocompletion({ override: [complete], icons: false, defaultKeymap: false, interactionDelay: 0 }),
-    PostgreSQL.language,
-    syntaxHighlighting(classHighlighter),
-    placeholder("select …    Tab takes a suggestion, Ctrl+Enter runs"),
-    lineNumbers(),
-    history(),
-    bracketMatching(),
-    closeBrackets(),
-    highlightSpecialChars(),
-    errorMark,
-  ],
-});
+const extensions = [
+  EditorView.cspNonce.of(document.querySelector<HTMLElement>("link[nonce]")?.nonce ?? ""),
+  EditorView.contentAttributes.of({ "aria-label": "SQL", tabindex: "0" }),
+  EditorView.updateListener.of((update) => update.docChanged && changeTab({ text: update.state.doc.toString() })),
+  EditorView.domEventHandlers({ beforeinput: typeOverSelection }),
+  EditorView.lineWrapping,
+  keymap.of([
+    binding("Mod-Enter", (view) => runIn(view, "all")),
+    binding("Shift-Mod-Enter", (view) => runIn(view, "statement")),
+    binding("Alt-Enter", (view) => explainIn(view, false)),
+    binding("Shift-Alt-Enter", (view) => explainIn(view, true)),
+    { key: "Tab", run: acceptCompletion },
+    { key: "ArrowDown", run: moveCompletionSelection(true) },
+    { key: "ArrowUp", run: moveCompletionSelection(false) },
+    { key: "Escape", run: closeCompletion },
+    { key: "Ctrl-Space", run: startCompletion },
+    ...closeBracketsKeymap,
+    ...defaultKeymap,
+    ...historyKeymap,
+  ]),
+  // Enter stays a new line: an alias at the end of a line must not become the keyword that begins like it.
+  autocompletion({ override: [complete], icons: false, defaultKeymap: false, interactionDelay: 0 }),
+  PostgreSQL.language,
+  syntaxHighlighting(classHighlighter),
+  placeholder("select …    Tab takes a suggestion, Ctrl+Enter runs"),
+  lineNumbers(),
+  history(),
+  bracketMatching(),
+  closeBrackets(),
+  highlightSpecialChars(),
+  errorMark,
+];
+
+let shownTab = currentTab().id;
+/** These keep the selection and the undo history of the other tabs. */
+const hiddenStates = new Map<number, EditorState>();
+
+export const editor = new EditorView({ doc: currentTab().text, extensions });
+
+/** Makes the editor show the text of the current tab. */
+export function showCurrentTab() {
+  const { id, text } = currentTab();
+  if (id !== shownTab) {
+    if (editorTabs.get().all.some((tab) => tab.id === shownTab)) hiddenStates.set(shownTab, editor.state);
+    const hidden = hiddenStates.get(id);
+    hiddenStates.delete(id);
+    shownTab = id;
+    editor.setState(hidden ?? EditorState.create({ doc: text, extensions }));
+  } else if (text === editor.state.doc.toString()) return;
+  if (text !== editor.state.doc.toString())
+    editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: text }, selection: { anchor: 0 } });
+  editor.focus();
+}

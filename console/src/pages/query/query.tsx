@@ -1,13 +1,14 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { age, count } from "../../lib/format";
 import { editorSession } from "../../lib/login";
-import { draft, savedStatements, transaction } from "../../lib/notebook";
+import { currentTab, isRunning, savedStatements, transaction } from "../../lib/notebook";
 import { Choice, Form } from "../../parts/basics";
 import { Buttons, Dialog } from "../../parts/dialog";
-import { debugIn, editor, explainIn, runIn } from "./editor";
+import { debugIn, editor, explainIn, runIn, showCurrentTab } from "./editor";
 import { Results } from "./results";
-import { isRunning, maxRows, outcome, run } from "./runner";
+import { maxRows, outcome, run } from "./runner";
 import { Sidebar } from "./sidebar";
+import { EditorTabs, Parameters } from "./tabs";
 
 function OpenTransaction() {
   const { state, since } = transaction.value;
@@ -37,7 +38,7 @@ function OpenTransaction() {
 
 function Save({ onClose }: { onClose(): void }) {
   function save(name: string) {
-    savedStatements.set([{ name, sql: draft.get() }, ...savedStatements.get().filter((each) => each.name !== name)]);
+    savedStatements.set([{ name, sql: currentTab().text }, ...savedStatements.get().filter((each) => each.name !== name)]);
     onClose();
   }
   return (
@@ -58,16 +59,12 @@ function Save({ onClose }: { onClose(): void }) {
 
 function Editor() {
   const parent = useRef<HTMLDivElement>(null);
-  const text = draft.get();
+  const { id, text } = currentTab();
   useLayoutEffect(() => {
     parent.current?.append(editor.dom);
     editor.focus();
   }, []);
-  useLayoutEffect(() => {
-    if (text === editor.state.doc.toString()) return;
-    editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: text }, selection: { anchor: 0 } });
-    editor.focus();
-  }, [text]);
+  useLayoutEffect(showCurrentTab, [id, text]);
   return <div class="editor" ref={parent} />;
 }
 
@@ -79,7 +76,9 @@ export default function Query() {
       <Sidebar />
       <div class="stack">
         <div class="card">
+          <EditorTabs />
           <Editor />
+          <Parameters onRun={() => runIn(editor, "statement")} />
           <div class="row toolbar">
             <button
               type="button"

@@ -1,14 +1,18 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { Outcome, Result } from "../../lib/api";
-import { byteOrderMark, copy, download, toCsv, toJson, toSpreadsheet } from "../../lib/export";
 import { count, duration, plural } from "../../lib/format";
+import { isRunning } from "../../lib/notebook";
+import { sortedPlaces } from "../../lib/values";
 import { Badge, Choice, Empty, Problem, Tabs } from "../../parts/basics";
 import { Grid } from "../../parts/grid";
+import type { Order } from "../../parts/list";
 import { Plan, PlanExports } from "../../parts/plan";
 import { Comparison } from "../../parts/profile";
 import { Chart } from "./chart";
 import { Debugger } from "./debugger";
-import { comparedWith, type Explanation, explain, explanation, explanations, isRunning, outcome, problem, tab } from "./runner";
+import { Exports } from "./exports";
+import { comparedWith, type Explanation, explain, explanation, explanations, outcome, problem, tab } from "./runner";
+import { ColumnSummary } from "./summary";
 
 function Messages({ results, notices, error, transaction }: Outcome) {
   return (
@@ -32,7 +36,7 @@ function Messages({ results, notices, error, transaction }: Outcome) {
   );
 }
 
-function Summary({ columns = [], rows, truncated, tag, microseconds }: Result) {
+function RowCount({ rows, truncated, tag, microseconds }: Result) {
   const total = Number(tag.split(" ").at(-1));
   return (
     <>
@@ -44,28 +48,6 @@ function Summary({ columns = [], rows, truncated, tag, microseconds }: Result) {
       <span class="muted" role="status">
         {!truncated && `${plural(rows.length, "row")} `}in {duration(microseconds / 1000)}
       </span>
-      <button
-        type="button"
-        class="small"
-        title="For spreadsheets: text that looks like a formula gets an apostrophe"
-        onClick={() => download("rows.csv", byteOrderMark + toSpreadsheet(columns, rows))}
-      >
-        CSV
-      </button>
-      <button
-        type="button"
-        class="small"
-        title="For programs: every value as it is stored"
-        onClick={() => download("rows.csv", toCsv(columns, rows))}
-      >
-        Exact CSV
-      </button>
-      <button type="button" class="small" onClick={() => download("rows.json", toJson(columns, rows))}>
-        JSON
-      </button>
-      <button type="button" class="small" onClick={() => copy(toSpreadsheet(columns, rows, "\t"))}>
-        Copy
-      </button>
     </>
   );
 }
@@ -97,7 +79,15 @@ function PlanTools({ number, plan, sql, analyzes }: Explanation) {
   );
 }
 
-function Panel({ result }: { result?: Result }) {
+function sorted(result: Result, { by, descends }: Order<number>): Result {
+  const cells = result.rows.map((row) => row[by] ?? null);
+  return {
+    ...result,
+    rows: sortedPlaces(cells, result.columns?.[by]?.type ?? "", descends).map((place) => result.rows[place] ?? []),
+  };
+}
+
+function Panel({ result, order, onSort }: { result?: Result; order?: Order<number>; onSort(column: number): void }) {
   const explained = explanation.value;
   if (tab.value === "Debugger") return <Debugger />;
   if (isRunning.value) return <p class="empty loading">Running…</p>;
@@ -116,15 +106,27 @@ function Panel({ result }: { result?: Result }) {
   if (tab.value === "Messages") return <Messages {...outcome.value} />;
   if (!result?.columns) return <Empty>The statement returned no rows.</Empty>;
   if (tab.value === "Chart") return <Chart columns={result.columns} rows={result.rows} />;
+  if (tab.value === "Summary") return <ColumnSummary columns={result.columns} rows={result.rows} isPartial={result.truncated} />;
   if (result.tag === "EXPLAIN") return <pre>{result.rows.join("\n")}</pre>;
-  return <Grid label="Result" columns={result.columns} rows={result.rows} />;
+  return (
+    <>
+      {order && result.truncated && <p class="note warn">Only the fetched rows are sorted. Add ORDER BY to sort all of them.</p>}
+      <Grid label="Result" columns={result.columns} rows={result.rows} order={order} onSort={onSort} />
+    </>
+  );
 }
 
 export function Results() {
   const results = outcome.value?.results.filter(({ columns }) => columns) ?? [];
   const notices = outcome.value?.notices.length ?? 0;
   const [place, setPlace] = useState(results.length - 1);
-  const result = results[place];
+  const [order, setOrder] = useState<Order<number>>();
+  const fetched = results[place];
+  const result = useMemo(() => (fetched && order ? sorted(fetched, order) : fetched), [fetched, order]);
+  const source = fetched && outcome.value?.sources?.[outcome.value.results.indexOf(fetched)];
+  // A third click on a heading restores the order of the statement.
+  const sort = (by: number) =>
+    setOrder(order?.by !== by ? { by, descends: false } : order.descends ? undefined : { by, descends: true });
   const tools = result && tab.value !== "Plan" && tab.value !== "Debugger" && (
     <>
       {notices > 0 && <Badge tone="accent">{plural(notices, "message")}</Badge>}
@@ -132,17 +134,21 @@ export function Results() {
         <Choice
           label="Result"
           value={String(place)}
-          onChange={(value) => setPlace(Number(value))}
+          onChange={(value) => {
+            setPlace(Number(value));
+            setOrder(undefined);
+          }}
           options={results.map((_, i) => [String(i), `Result ${i + 1} of ${results.length}`])}
         />
       )}
-      <Summary {...result} />
+      <RowCount {...result} />
+      <Exports result={result} source={source} />
     </>
   );
   return (
     <div class="card fill">
       <Tabs
-        names={["Rows", "Chart", "Plan", "Debugger", "Messages"]}
+        names={["Rows", "Chart", "Summary", "Plan", "Debugger", "Messages"]}
         current={tab.value}
         onChange={(name) => {
           tab.value = name;
@@ -150,7 +156,7 @@ export function Results() {
         tools={tab.value === "Plan" && explanation.value ? <PlanTools {...explanation.value} /> : tools}
       >
         <Problem error={problem.value} />
-        <Panel key={place} result={result} />
+        <Panel key={place} result={result} order={order} onSort={sort} />
       </Tabs>
     </div>
   );

@@ -1,18 +1,24 @@
 // What the editor runs, and what came of it. It lasts while other pages are shown.
-import { signal } from "@preact/signals";
-import { hasEnded, type Outcome, ServerError } from "../../lib/api";
+import { batch, computed, effect, signal, untracked } from "@preact/signals";
+import { type Cell, type Column, hasEnded, type Outcome, ServerError } from "../../lib/api";
 import { changes } from "../../lib/hooks";
 import { editorSession } from "../../lib/login";
-import { remember, transaction } from "../../lib/notebook";
+import { currentTab, editorTabs, isRunning, remember, transaction } from "../../lib/notebook";
 import type { Explained } from "../../lib/profile";
-import { changesAllRows, statementsOf } from "../../lib/sql";
+import { changesAllRows, parameterCount, statementsOf } from "../../lib/sql";
 import { confirm } from "../../parts/dialog";
 
-export const isRunning = signal(false);
 export const maxRows = signal(10_000);
 export const tab = signal("Rows");
 export const problem = signal<unknown>();
-export const outcome = signal<Outcome & { serial: number }>();
+
+/** A statement with the values that it ran with. */
+export interface Source {
+  sql: string;
+  parameters: Cell[];
+}
+/** `sources` has the statement of each result, if the console and the server have divided the text in the same way. */
+export const outcome = signal<Outcome & { serial: number; sources?: Source[] }>();
 
 export interface Explanation {
   number: number;
@@ -25,6 +31,42 @@ export const explanation = signal<Explanation>();
 export const explanations = signal<Explanation[]>([]);
 export const comparedWith = signal<Explanation>();
 
+const snapshot = () => ({
+  tab: tab.value,
+  problem: problem.value,
+  outcome: outcome.value,
+  explanation: explanation.value,
+});
+const currentId = computed(() => editorTabs.get().current);
+const hiddenResults = new Map<number, ReturnType<typeof snapshot>>();
+
+// Each tab of the editor has its own results.
+effect(() => {
+  const id = currentId.value;
+  const shown = hiddenResults.get(id);
+  batch(() => {
+    tab.value = shown?.tab ?? "Rows";
+    problem.value = shown?.problem;
+    outcome.value = shown?.outcome;
+    explanation.value = shown?.explanation;
+    comparedWith.value = undefined;
+  });
+  return () => {
+    if (untracked(editorTabs.get).all.some((each) => each.id === id)) hiddenResults.set(id, untracked(snapshot));
+    else hiddenResults.delete(id);
+  };
+});
+
+export const mostParameters = 100;
+
+/** Returns the values that the user has entered for $1 and so on. A field that was never touched is an empty text. */
+export function parametersOf(sql: string): Cell[] {
+  const length = parameterCount(sql);
+  if (length > mostParameters) throw new Error(`The editor takes values for up to ${mostParameters} parameters.`);
+  const { values = [] } = currentTab();
+  return Array.from({ length }, (_, i) => (values[i] === undefined ? "" : values[i]));
+}
+
 /** Set where the session has ended without the user being told. */
 let isLost = false;
 
@@ -33,10 +75,10 @@ export function noteFailure(error: unknown) {
 }
 
 /** The first statement after a lost session is not run: it may count on a transaction, a role or a search path that is gone. */
-async function send(sql: string): Promise<Outcome> {
+async function send(sql: string, parameters?: Cell[]): Promise<Outcome> {
   try {
     if (!isLost) {
-      const answer = await editorSession.run(sql, { max_rows: maxRows.value });
+      const answer = await editorSession.run(sql, { parameters, max_rows: maxRows.value });
       const { state, since } = transaction.value;
       transaction.value = { state: answer.transaction, since: state === "idle" ? Date.now() : since };
       return answer;
@@ -78,10 +120,14 @@ export async function run(sql: string): Promise<number | undefined> {
   remember(sql);
   await attempt(async () => {
     outcome.value = explanation.value = undefined;
-    const answer = await send(sql);
-    outcome.value = { ...answer, serial: changes.value };
+    const parameters = parametersOf(sql);
+    const sources = statementsOf(sql).map(({ from, to }) => ({ sql: sql.slice(from, to), parameters }));
+    if (parameters.length > 0 && sources.length > 1)
+      throw new Error("A statement with parameters runs alone. Select it, or press Shift+Ctrl+Enter in it.");
+    const answer = await send(sql, parameters.length > 0 ? parameters : undefined);
+    outcome.value = { ...answer, serial: changes.value, sources: sources.length === answer.results.length ? sources : undefined };
     if (answer.error || !answer.results.some(({ columns }) => columns)) tab.value = "Messages";
-    else if (tab.value !== "Chart") tab.value = "Rows";
+    else if (tab.value !== "Chart" && tab.value !== "Summary") tab.value = "Rows";
     if (answer.error) throw answer.error;
   });
   const position = outcome.value?.error?.fields.position;
@@ -110,13 +156,27 @@ export async function rolledBack<Value>(work: () => Promise<Value>): Promise<Val
   }
 }
 
+/** Runs a statement again for all its rows. The transaction is read-only, so a statement that writes fails instead. */
+export async function streamAgain({ sql, parameters }: Source, onRows: (columns: Column[], rows: Cell[][]) => void) {
+  if (isRunning.value) throw new Error("The editor is running another statement.");
+  isRunning.value = true;
+  try {
+    await rolledBack(async () => {
+      await editorSession.result("set local transaction_read_only = on");
+      await editorSession.stream(sql, parameters, onRows);
+    });
+  } finally {
+    isRunning.value = false;
+  }
+}
+
 export const explain = (sql: string, analyzes: boolean) =>
   attempt(async () => {
     requireOne(sql);
     explanation.value = comparedWith.value = undefined;
     tab.value = "Plan";
     const { rows } = await rolledBack(() =>
-      editorSession.result(`explain (${analyzes ? "profile, " : ""}format json) ${sql}`, []),
+      editorSession.result(`explain (${analyzes ? "profile, " : ""}format json) ${sql}`, parametersOf(sql)),
     );
     const number = (explanations.value[0]?.number ?? 0) + 1;
     explanation.value = { plan: JSON.parse(rows.join("")), sql, analyzes, number };

@@ -3,8 +3,9 @@ import { signal } from "@preact/signals";
 import type { Cell, Column, Parameter } from "../../lib/api";
 import { editorSession } from "../../lib/login";
 import { remember } from "../../lib/notebook";
+import { withLiterals } from "../../lib/sql";
 import type { Progress } from "../../parts/operators";
-import { attempt, requireOne, rolledBack, tab } from "./runner";
+import { attempt, parametersOf, requireOne, rolledBack, tab } from "./runner";
 
 export interface Operator extends Progress {
   own_ms: number;
@@ -63,7 +64,7 @@ export async function debug(sql: string, keepsView = false) {
     requireOne(sql);
     remember(sql);
     if (!keepsView) debugged.value = chosen.value = undefined;
-    await rolledBack(() => editorSession.result("select phantom.debug($1)", [sql]));
+    await rolledBack(() => editorSession.result("select phantom.debug($1)", [withLiterals(sql, parametersOf(sql))]));
     await rolledBack(look);
   });
 }

@@ -1,85 +1,149 @@
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Cell } from "../../lib/api";
 import type { Table, TableColumn } from "../../lib/catalog";
 import { plural } from "../../lib/format";
 import { useAction } from "../../lib/hooks";
+import { indentJson } from "../../lib/values";
 import { Form, Progress } from "../../parts/basics";
 import { Buttons, Dialog } from "../../parts/dialog";
 import { commit, discardEdits, statementsFor, type Values } from "./edits";
+import { Picker, type Reference } from "./references";
+import { hasChoices, isJson, problemWith, ValueField } from "./value-field";
 
-export function EditCell({
-  column,
-  value,
-  onChange,
-  onClose,
-}: {
+const referenceOf = (references: Reference[], { name }: TableColumn) => references.find(({ from }) => from.includes(name));
+
+interface CellProps {
   column: TableColumn;
+  references: Reference[];
   value?: Cell;
-  onChange(value: Cell): void;
+  /** Picking a row sets all columns of its foreign key. */
+  onChange(values: Values): void;
   onClose(): void;
-}) {
-  const field = useRef<HTMLTextAreaElement>(null);
-  useLayoutEffect(() => field.current?.select(), []);
-  function set(next: Cell) {
-    onChange(next);
+}
+
+export function EditCell({ column, references, value, onChange, onClose }: CellProps) {
+  // A text area has only \n for line ends; a value that had \r\n keeps them.
+  const first = value && isJson(column) ? indentJson(value) : (value ?? "").replaceAll("\r\n", "\n");
+  const [text, setText] = useState(first);
+  const [isPicking, setPicking] = useState(false);
+  const fields = useRef<HTMLFieldSetElement>(null);
+  useLayoutEffect(() => {
+    if (!isJson(column)) fields.current?.querySelector<HTMLInputElement>("textarea, input")?.select();
+  }, []);
+  const reference = referenceOf(references, column);
+  const problem = text ? problemWith(column, text) : undefined;
+  const canSet = !column.is_generated && !problem && (text !== "" || !(hasChoices(column) || isJson(column)));
+  function set(values: Values) {
+    onChange(values);
     onClose();
   }
-  // A text area has only \n for line ends; a value that had \r\n keeps them.
-  const submit = () => set((field.current?.value ?? "").replaceAll("\n", value?.includes("\r\n") ? "\r\n" : "\n"));
+  const setOwn = (next: Cell) => set(new Map([[column.name, next]]));
+  const submit = () =>
+    value != null && text === first ? onClose() : setOwn(text.replaceAll("\n", value?.includes("\r\n") ? "\r\n" : "\n"));
   function onKeyDown(event: KeyboardEvent) {
-    if (event.key !== "Enter" || event.shiftKey || event.isComposing || column.is_generated) return;
+    const accepts = isJson(column) ? event.ctrlKey || event.metaKey : !event.shiftKey;
+    if (event.key !== "Enter" || !accepts || event.isComposing || !canSet) return;
     event.preventDefault();
     submit();
   }
+  const keys = `${isJson(column) ? "Ctrl+Enter" : "Enter"} accepts the value.${column.category === "S" ? " Shift+Enter starts a new line." : ""}`;
   return (
     <Dialog title={column.name} onClose={onClose}>
-      <textarea
-        ref={field}
-        aria-label="Value"
-        rows={5}
-        readOnly={column.is_generated}
-        defaultValue={value ?? ""}
-        onKeyDown={onKeyDown}
-      />
+      <fieldset class="row" ref={fields} onKeyDown={onKeyDown}>
+        <ValueField column={column} label="Value" value={text} lines={column.category === "N" ? 1 : 5} onChange={setText} />
+      </fieldset>
+      {problem && (
+        <p class="note warn" role="status">
+          {problem}
+        </p>
+      )}
       <p class="muted">
-        {column.type}.{" "}
-        {column.is_generated ? "The database generates this column." : "Enter accepts the value. Shift+Enter starts a new line."}
+        {column.type}. {column.is_generated ? "The database generates this column." : keys}
       </p>
+      {reference && !column.is_generated && (
+        <p>
+          <button type="button" onClick={() => setPicking(true)}>
+            Pick from {reference.table.label}…
+          </button>
+        </p>
+      )}
       <Buttons onCancel={onClose}>
-        <button type="button" disabled={column.is_required || column.is_generated} onClick={() => set(null)}>
+        <button type="button" disabled={column.is_required || column.is_generated} onClick={() => setOwn(null)}>
           Set to NULL
         </button>
-        <button type="button" class="primary" disabled={column.is_generated} onClick={submit}>
+        <button type="button" class="primary" disabled={!canSet} onClick={submit}>
           Set
         </button>
       </Buttons>
+      {reference && isPicking && <Picker reference={reference} onPick={set} onClose={() => setPicking(false)} />}
     </Dialog>
   );
 }
 
-export function NewRow({ columns, onAdd, onClose }: { columns: TableColumn[]; onAdd(values: Values): void; onClose(): void }) {
+interface NewRowProps {
+  columns: TableColumn[];
+  references: Reference[];
+  onAdd(values: Values): void;
+  onClose(): void;
+}
+
+/** A field that is left empty gets the column's default. */
+export function NewRow({ columns, references, onAdd, onClose }: NewRowProps) {
+  const [values, setValues] = useState<Values>(new Map());
+  const [picking, setPicking] = useState<Reference>();
   const writable = columns.filter((column) => !column.is_generated);
-  function add(field: (name: string) => string) {
-    onAdd(new Map(writable.map(({ name }, i) => [name, field(`column${i}`)] as const).filter(([, text]) => text !== "")));
+  const problemOf = (column: TableColumn) => {
+    const text = values.get(column.name);
+    return text ? problemWith(column, text) : undefined;
+  };
+  function change(more: Values) {
+    setValues(new Map([...values, ...more]));
+    setPicking(undefined);
+  }
+  function add() {
+    onAdd(new Map([...values].filter(([, text]) => text !== "")));
     onClose();
   }
   return (
     <Dialog title="New row" onClose={onClose}>
       <Form onSubmit={add}>
-        {writable.map(({ name, type, initial, is_required }, i) => (
-          <label key={name}>
-            <span>
-              {name} <span class="muted">{type}</span>
-            </span>
-            <input name={`column${i}`} placeholder={initial ?? (is_required ? "required" : "NULL")} />
-          </label>
-        ))}
+        {writable.map((column) => {
+          const { name, type, initial, is_required } = column;
+          const reference = referenceOf(references, column);
+          return (
+            <div key={name} class="labeled">
+              <span aria-hidden="true">
+                {name} <span class="muted">{type}</span>
+              </span>
+              <div class="row">
+                <ValueField
+                  column={column}
+                  label={`${name} ${type}`}
+                  value={values.get(name) ?? ""}
+                  placeholder={initial ? `default: ${initial}` : is_required ? "required" : "NULL"}
+                  onChange={(text) => change(new Map([[name, text]]))}
+                />
+                {reference && (
+                  <button type="button" onClick={() => setPicking(reference)}>
+                    Pick from {reference.table.label}…
+                  </button>
+                )}
+              </div>
+              {problemOf(column) && (
+                <p class="note warn" role="status">
+                  {problemOf(column)}
+                </p>
+              )}
+            </div>
+          );
+        })}
         <Buttons onCancel={onClose}>
-          <button type="submit" class="primary">
+          <button type="submit" class="primary" disabled={writable.some(problemOf)}>
             Add
           </button>
         </Buttons>
       </Form>
+      {picking && <Picker reference={picking} onPick={change} onClose={() => setPicking(undefined)} />}
     </Dialog>
   );
 }

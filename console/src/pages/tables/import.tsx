@@ -1,5 +1,5 @@
-import { useState } from "preact/hooks";
-import type { Cell, Column, Session } from "../../lib/api";
+import { useRef, useState } from "preact/hooks";
+import { type Cell, type Column, ServerError, type Session } from "../../lib/api";
 import type { Table } from "../../lib/catalog";
 import { plural } from "../../lib/format";
 import { useAction } from "../../lib/hooks";
@@ -7,6 +7,7 @@ import { go } from "../../lib/route";
 import { Form, Progress } from "../../parts/basics";
 import { Buttons, Dialog } from "../../parts/dialog";
 import { Grid } from "../../parts/grid";
+import { choicesIn, type ImportChoice, readOptions, withOption } from "./import-options";
 
 interface Layout {
   table: string;
@@ -16,6 +17,8 @@ interface Layout {
   columns: Column[];
   first_rows: Cell[][];
   notes: string[];
+  /** A workbook, an archive or a SQLite database can make several. */
+  tables: { table: string; rows: number }[];
 }
 interface Request {
   file?: File;
@@ -27,8 +30,7 @@ async function upload(session: Session, { file, table, options }: Request, more:
   if (!file) throw new Error("Choose a file.");
   if (file.size > 256 << 20) throw new Error("The console takes files up to 256 MB. Import this one with phantomsql.");
   const query = new URLSearchParams({ file: file.name, table, ...more });
-  for (const [, name = "", quoted, plain = ""] of options.matchAll(/([^\s=]+)=?(?:'([^']*)'|(\S*))/g))
-    query.append(name, quoted ?? plain);
+  for (const [name, value] of readOptions(options)) query.append(name, value);
   return JSON.parse(await session.send(`import?${query}`, file));
 }
 
@@ -47,15 +49,37 @@ export function Import({ into, onClose }: { into?: Table; onClose(): void }) {
     });
   const load = () =>
     action.run(async (session) => {
-      const { table, rows } = await upload(session, request, { schema });
+      const { table, tables, rows } = await upload(session, request, { schema });
       const [target] = await session.rows<{ name: string }>(
         "select relnamespace::regnamespace::text || '.' || pg_catalog.quote_ident(relname) as name from pg_catalog.pg_class where oid = $1::text::regclass",
         [table],
       );
       onClose();
-      go("tables", { table: target?.name ?? table });
+      go("tables", tables.length > 1 ? undefined : { table: target?.name ?? table });
       return `${plural(rows, "row")} imported.`;
     });
+  const refusal = action.error instanceof ServerError ? action.error.fields : undefined;
+  const offered = choicesIn(layout ? layout.notes : [refusal?.hint ?? ""]);
+  const asksForChoice = !layout && offered.length > 0;
+  // Once a sheet is chosen, the server no longer lists the others.
+  const sheets = useRef<{ file?: File; choices: ImportChoice[] }>({ choices: [] });
+  const offeredSheets = offered.filter(({ name }) => name === "sheet");
+  if (layout && sheets.current.file !== request.file) sheets.current = { file: request.file, choices: offeredSheets };
+  const choices = layout && offeredSheets.length === 0 ? [...sheets.current.choices, ...offered] : offered;
+  const choiceButtons = choices.length > 0 && (
+    <div class="row choices">
+      {choices.map(({ text, name, value }) => (
+        <button
+          key={text}
+          type="button"
+          disabled={action.isBusy}
+          onClick={() => preview({ ...request, options: withOption(request.options, name, value) })}
+        >
+          {text}
+        </button>
+      ))}
+    </div>
+  );
   function cancel() {
     action.cancel();
     onClose();
@@ -64,15 +88,17 @@ export function Import({ into, onClose }: { into?: Table; onClose(): void }) {
     <Dialog title={into ? `Import into ${into.label}` : "Import a file"} onClose={cancel}>
       <Form onSubmit={() => (layout ? load() : preview(request))}>
         <label>
-          CSV or JSON file{" "}
-          <input type="file" required onChange={(event) => preview({ ...request, file: event.currentTarget.files?.[0] })} />
+          File <input type="file" required onChange={(event) => preview({ ...request, file: event.currentTarget.files?.[0] })} />
         </label>
+        <p class="muted">CSV, JSON, Excel (xlsx), Parquet or SQLite, also compressed as gz, zst or zip.</p>
         <div class="row">
           {!into && (
             <label class="grow">
               Table{" "}
               <input
-                placeholder={layout?.table ?? "named after the file"}
+                placeholder={
+                  layout && layout.tables.length > 1 ? "one table for each part" : (layout?.table ?? "named after the file")
+                }
                 value={request.table}
                 onInput={(event) => setRequest({ ...request, table: event.currentTarget.value })}
               />
@@ -99,6 +125,10 @@ export function Import({ into, onClose }: { into?: Table; onClose(): void }) {
                 ))}
               </div>
             )}
+            {choiceButtons}
+            {layout.tables.length > 1 && (
+              <p>{layout.tables.map(({ table, rows }) => `${table}: ${plural(rows, "row")}`).join(", ")}</p>
+            )}
             <div class="card">
               <Grid label="First rows" columns={layout.columns} rows={layout.first_rows} />
             </div>
@@ -109,7 +139,16 @@ export function Import({ into, onClose }: { into?: Table; onClose(): void }) {
             )}
           </>
         )}
-        <Progress of={action} />
+        {asksForChoice ? (
+          <>
+            <p class="note warn" role="status">
+              <strong>{refusal?.message}.</strong> Choose what to import:
+            </p>
+            {choiceButtons}
+          </>
+        ) : (
+          <Progress of={action} />
+        )}
         <Buttons onCancel={cancel}>
           <button type="submit" class="primary" disabled={action.isBusy}>
             {layout ? `Import ${plural(layout.rows, "row")}` : "Preview"}

@@ -1,19 +1,23 @@
-import { useEffect, useState } from "preact/hooks";
-import { hasEnded, type Result } from "../../lib/api";
-import type { Table, TableColumn } from "../../lib/catalog";
+import { useState } from "preact/hooks";
+import type { Result } from "../../lib/api";
+import { type Table, type TableColumn, useForeignKeys } from "../../lib/catalog";
+import { formats } from "../../lib/export";
 import { count, plural } from "../../lib/format";
 import { changes, useSession } from "../../lib/hooks";
 import { openInEditor } from "../../lib/notebook";
-import { Empty, Form, Pending } from "../../parts/basics";
+import { Empty, Form, LabeledChoice, Pending } from "../../parts/basics";
+import { ExportAll } from "../../parts/export";
 import { Grid } from "../../parts/grid";
 import type { Order } from "../../parts/list";
 import { EditCell, NewRow, Review } from "./edit-dialogs";
 import { discardEdits, type Edit, editsOf, setEdit } from "./edits";
+import { conditionInRoute, linkAlong, type Reference, referencesOf } from "./references";
+import { useResult } from "./result";
 
 const pageRows = 200;
 
-function selectSql(table: Table, columns: TableColumn[], filter: string, order?: Order): string {
-  const first = columns.filter(({ name }) => name === order?.by).map(({ sql }) => (order?.descends ? `${sql} desc` : sql));
+function selectSql(table: Table, columns: TableColumn[], filter: string, order?: Order<number>): string {
+  const first = columns.filter((_, i) => i === order?.by).map(({ sql }) => (order?.descends ? `${sql} desc` : sql));
   const keys = [...first, ...columns.filter((column) => column.is_key).map(({ sql }) => sql)].join(", ");
   return [
     `select ${columns.map(({ sql }) => sql).join(", ")}`,
@@ -23,28 +27,6 @@ function selectSql(table: Table, columns: TableColumn[], filter: string, order?:
   ]
     .filter(Boolean)
     .join("\n");
-}
-
-/** Sent as a prepared statement, so a filter cannot hold a second statement. */
-function useResult(sql: string): { result?: Result; error?: unknown } {
-  const session = useSession("tables");
-  const [state, setState] = useState<{ sql?: string; result?: Result; error?: unknown }>({});
-  useEffect(() => {
-    let isCurrent = true;
-    const read = async () => (isCurrent ? session.result(sql, []) : undefined);
-    session
-      .cancel()
-      .then(read)
-      .catch((error) => (hasEnded(error) ? read() : Promise.reject(error)))
-      .then(
-        (result) => isCurrent && setState({ sql, result }),
-        (error) => isCurrent && setState({ sql, error }),
-      );
-    return () => {
-      isCurrent = false;
-    };
-  }, [session, sql, changes.value]);
-  return state.sql === sql ? state : {};
 }
 
 /** New rows, then those that were read, each with its key and with what was done to it. */
@@ -57,10 +39,34 @@ function linesOf(table: Table, columns: TableColumn[], result?: Result): [string
   return [...[...edits].filter(([, edit]) => !edit.old), ...stored];
 }
 
-export function Rows({ table, columns }: { table: Table; columns: TableColumn[] }) {
-  const [view, setView] = useState<{ filter: string; order?: Order; offset: number }>({ filter: "", offset: 0 });
+function ExportTable({ table, sql, onClose }: { table: Table; sql: string; onClose(): void }) {
+  const session = useSession("export");
+  const [name, setName] = useState("CSV");
+  const format = formats.find((each) => each.name === name);
+  if (!format) return null;
+  return (
+    <ExportAll
+      title={`Export ${table.label}`}
+      name={table.name}
+      format={format}
+      verb="Export all rows"
+      read={(onRows) => session.stream(sql, [], onRows)}
+      onStop={() => session.cancel()}
+      onClose={onClose}
+    >
+      <LabeledChoice label="Format" value={name} onChange={setName} options={formats.map((each) => [each.name, each.name])} />
+      <p class="muted">{format.purpose}. The file has all committed rows of this query:</p>
+      <pre>{sql}</pre>
+    </ExportAll>
+  );
+}
+
+export function Rows({ table, tables, columns }: { table: Table; tables: Table[]; columns: TableColumn[] }) {
+  const firstFilter = conditionInRoute(columns);
+  const [view, setView] = useState<{ filter: string; order?: Order<number>; offset: number }>({ filter: firstFilter, offset: 0 });
   const [selected, setSelected] = useState(0);
-  const [dialog, setDialog] = useState<"new" | "review" | TableColumn>();
+  const [dialog, setDialog] = useState<"new" | "review" | "export" | TableColumn>();
+  const { outgoing, incoming } = referencesOf(table, tables, useForeignKeys(table).rows ?? []);
   const { filter, order, offset } = view;
   const sql = selectSql(table, columns, filter, order);
   const { result, error } = useResult(`${sql}\nlimit ${pageRows + 1} offset ${offset}`);
@@ -75,6 +81,22 @@ export function Rows({ table, columns }: { table: Table; columns: TableColumn[] 
   function show(change: Partial<typeof view>) {
     setView({ ...view, offset: 0, ...change });
   }
+  const linkFrom = (row: number, reference: Reference) =>
+    linkAlong(reference, (name) => cells[row]?.[columns.findIndex((column) => column.name === name)]);
+  function linkOf(row: number, column: number) {
+    const reference = outgoing.find(({ from }) => from.includes(columns[column]?.name ?? ""));
+    return reference && linkFrom(row, reference);
+  }
+  const related = [
+    ...outgoing.map((reference) => ({
+      href: linkFrom(selected, reference),
+      text: `${reference.from.join(", ")} → ${reference.table.label}`,
+    })),
+    ...incoming.map((reference) => ({
+      href: linkFrom(selected, reference),
+      text: `← ${reference.table.label} (${reference.to.join(", ")})`,
+    })),
+  ].filter(({ href }) => href);
   function markOf(row: number, column: number) {
     const line = lines[row]?.[1];
     if (line?.isDeleted) return "deleted";
@@ -95,6 +117,7 @@ export function Rows({ table, columns }: { table: Table; columns: TableColumn[] 
           <input
             class="grow mono"
             name="filter"
+            defaultValue={firstFilter}
             autocomplete="off"
             placeholder={`a condition, such as ${columns[0]?.sql} is not null`}
           />
@@ -126,10 +149,21 @@ export function Rows({ table, columns }: { table: Table; columns: TableColumn[] 
           rows={cells}
           order={order}
           markOf={markOf}
+          linkOf={linkOf}
           onSelect={setSelected}
           onSort={(by) => show({ order: { by, descends: order?.by === by && !order.descends } })}
           onOpen={isEditable ? (_, column) => setDialog(columns[column]) : undefined}
         />
+      )}
+      {related.length > 0 && (
+        <p class="row toolbar related">
+          <span class="muted">Related to row {selected + 1}:</span>
+          {related.map(({ href, text }) => (
+            <a key={text} href={href}>
+              {text}
+            </a>
+          ))}
+        </p>
       )}
       <div class="row toolbar">
         <button type="button" disabled={offset === 0} onClick={() => show({ offset: offset - pageRows })}>
@@ -142,6 +176,9 @@ export function Rows({ table, columns }: { table: Table; columns: TableColumn[] 
           {fetched > 0 && `Rows ${count(offset + 1)} to ${count(offset + Math.min(fetched, pageRows))}. `}
           {isEditable ? "Enter or a double click edits a cell." : "Editing needs a primary key."}
         </span>
+        <button type="button" onClick={() => setDialog("export")}>
+          Export…
+        </button>
         {pending === 0 ? (
           <button type="button" onClick={() => openInEditor(sql)}>
             Open in the editor
@@ -158,15 +195,22 @@ export function Rows({ table, columns }: { table: Table; columns: TableColumn[] 
         )}
       </div>
       {dialog === "new" && (
-        <NewRow columns={columns} onClose={close} onAdd={(changed) => setEdit(table, `new ${performance.now()}`, { changed })} />
+        <NewRow
+          columns={columns}
+          references={outgoing}
+          onClose={close}
+          onAdd={(changed) => setEdit(table, `new ${performance.now()}`, { changed })}
+        />
       )}
+      {dialog === "export" && <ExportTable table={table} sql={sql} onClose={close} />}
       {dialog === "review" && <Review table={table} columns={columns} onClose={close} />}
       {typeof dialog === "object" && edit && (
         <EditCell
           column={dialog}
+          references={outgoing}
           value={cells[selected]?.[columns.indexOf(dialog)]}
           onClose={close}
-          onChange={(value) => setEdit(table, key, { ...edit, changed: new Map(edit.changed).set(dialog.name, value) })}
+          onChange={(values) => setEdit(table, key, { ...edit, changed: new Map([...edit.changed, ...values]) })}
         />
       )}
     </>

@@ -3,6 +3,7 @@ import { kindOf, type Table, useColumns, useTables } from "../../lib/catalog";
 import { bytes, contains } from "../../lib/format";
 import { useRows } from "../../lib/hooks";
 import { link, route } from "../../lib/route";
+import { identifier } from "../../lib/sql";
 import { Pending, Problem, Search, Tabs } from "../../parts/basics";
 import { Items } from "../../parts/items";
 import { figure, List } from "../../parts/list";
@@ -10,8 +11,9 @@ import { editsOf } from "./edits";
 import { Import } from "./import";
 import { Rows } from "./rows";
 import { Structure, type Use, usageSql } from "./structure";
+import { CreateTable } from "./table-forms";
 
-function OneTable({ table, onImport }: { table: Table; onImport(): void }) {
+function OneTable({ table, tables, onImport }: { table: Table; tables: Table[]; onImport(): void }) {
   const [tab, setTab] = useState("Rows");
   const columns = useColumns(table);
   const View = tab === "Rows" ? Rows : Structure;
@@ -29,7 +31,7 @@ function OneTable({ table, onImport }: { table: Table; onImport(): void }) {
         )}
       </header>
       <Tabs names={["Rows", "Structure"]} current={tab} onChange={setTab}>
-        {columns.rows ? <View table={table} columns={columns.rows} /> : <Pending of={columns} />}
+        {columns.rows ? <View table={table} tables={tables} columns={columns.rows} /> : <Pending of={columns} />}
       </Tabs>
     </div>
   );
@@ -44,7 +46,7 @@ function AllTables({ tables }: { tables: Table[] }) {
       <Problem error={error} />
       <List
         of={{ rows: tables }}
-        empty="No tables. Import a file, or create one in the editor."
+        empty="No tables. Create one, or import a file."
         fields={[
           {
             title: "Name",
@@ -65,12 +67,16 @@ function AllTables({ tables }: { tables: Table[] }) {
   );
 }
 
-export function Tables() {
+export default function Tables() {
   const tables = useTables();
   const [search, setSearch] = useState("");
   const [importing, setImporting] = useState<{ into?: Table }>();
+  const [isCreating, setCreating] = useState(false);
   if (!tables.rows) return <Pending of={tables} />;
-  const chosen = tables.rows.find(({ sql }) => sql === route.value.query.get("table"));
+  const wanted = route.value.query.get("table");
+  const chosen = tables.rows.find(
+    ({ sql, schema, name }) => wanted === sql || wanted === `${identifier(schema)}.${identifier(name)}`,
+  );
   const shown = tables.rows.filter(({ label }) => contains(label, search));
   return (
     <div class="split">
@@ -92,15 +98,26 @@ export function Tables() {
             </a>
           ))}
         </Items>
-        <button type="button" onClick={() => setImporting({})}>
-          Import a file
-        </button>
+        <div class="row toolbar">
+          <button type="button" onClick={() => setCreating(true)}>
+            New table
+          </button>
+          <button type="button" onClick={() => setImporting({})}>
+            Import a file
+          </button>
+        </div>
       </div>
       {chosen ? (
-        <OneTable key={chosen.oid} table={chosen} onImport={() => setImporting({ into: chosen })} />
+        <OneTable
+          key={`${chosen.oid} ${route.value.query}`}
+          table={chosen}
+          tables={tables.rows}
+          onImport={() => setImporting({ into: chosen })}
+        />
       ) : (
         <AllTables tables={shown} />
       )}
+      {isCreating && <CreateTable tables={tables.rows} onClose={() => setCreating(false)} />}
       {importing && <Import into={importing.into} onClose={() => setImporting(undefined)} />}
     </div>
   );
