@@ -133,6 +133,7 @@ inline void run_with_parameters(sql::session& session, std::string_view text, bo
                                                       " were sent");
         }
         std::vector<value> parameters;
+        parameters.reserve(types.size());
         for (std::size_t i = 0; i < types.size(); ++i)
             parameters.push_back(json_parameter(given[i], types[i], session));
         session.execute(*session.bind(statement, std::move(parameters)), 0, sink);
