@@ -104,18 +104,18 @@ def main() -> int:
         return 0
     program = options.phantomsql.resolve()
     python = options.python or packages.install(program.parent, packages.DUCKDB) / "bin" / "python"
-    shell = [str(program), "-qAt", "-c", "set max_parallel_workers_per_gather = 0", "-c"]
+    one_thread = "set max_parallel_workers_per_gather = 0; set max_parallel_maintenance_workers = 0"
+    shell = [str(program), ":memory:", "-qAt", "-c", one_thread, "-c"]
     duckdb = [str(python.absolute()), "-c", DUCKDB_PROGRAM]
     loaded, direct = "select sum(amount) from big", "select sum(amount) from read_csv('big.csv')"
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
         total = write_file(folder / "big.csv", options.rows)
-        (folder / "one.csv").write_text("a,b\n1,2\n")  # phantomsql opens an in-memory database only for a file.
         print(f"{options.rows:,} rows, {(folder / 'big.csv').stat().st_size / 1e6:.0f} MB\n")
         print("| Work | phantomsql, s | DuckDB, s | Ratio | phantomsql, MiB | DuckDB, MiB |\n|---|--:|--:|--:|--:|--:|")
-        loading = [[*shell, loaded, "big.csv"], [*duckdb, f"create table big as from read_csv('big.csv'); {loaded}"]]
+        loading = [[*shell, "\\import big.csv", "-c", loaded], [*duckdb, f"create table big as from read_csv('big.csv'); {loaded}"]]
         ratio = compare("Load and sum", loading, folder, total, options.rounds)
-        compare("Sum with `read_csv`", [[*shell, direct, "one.csv"], [*duckdb, direct]], folder, total, options.rounds)
+        compare("Sum with `read_csv`", [[*shell, direct], [*duckdb, direct]], folder, total, options.rounds)
     return int(ratio > TARGET_RATIO)
 
 

@@ -17,6 +17,15 @@ class Connections(ShellTest):
         self.shell(url, "-c", "create database shop")
         self.environment["PGUSER"] = "postgres"
 
+    def test_memory_is_neither_a_server_nor_a_directory(self) -> None:
+        self.environment["PGPORT"] = self.port
+        script = "create table t as select 1; select count(*) from pg_database where datname = 'shop'"
+        for _ in range(2):
+            self.assertEqual(self.shell(":memory:", "-qAtc", script).stdout, "0\n")
+        self.assertEqual(self.shell(":memory:", "-At", given="select 2").stdout, "2\n")
+        self.assertIn("new database", self.shell(":memory:", "-d", "shop", status=1).stderr)
+        self.assertEqual([path.name for path in self.folder.iterdir()], ["server"])
+
     def test_connection_string_with_a_path(self) -> None:
         string = f"host=127.0.0.1 port={self.port} dbname=shop passfile={self.folder}/none"
         self.assertEqual(self.shell(string, "-Atc", WHERE).stdout, "shop\n")

@@ -28,6 +28,7 @@ constexpr char const* usage_head = R"(The shell of PhantomDB: SQL over an embedd
   phantomsql shop.phantom                       a directory, made if it is not there
   phantomsql postgresql://localhost:5432/shop   a server
   phantomsql people.csv orders.json             files as tables, in memory
+  phantomsql :memory:                           an empty database in memory
   phantomsql shop.phantom people.csv dates=dmy  a file into a database; \h import lists the options
   phantomsql DATABASE status                    also top [N], slow [N], advise, backup FILE, check, cluster
 )";
@@ -115,6 +116,12 @@ void sort_words(std::vector<std::string> words, invocation& asked) {
         throw std::invalid_argument("--watch needs a command such as top; for a statement there is \\watch");
     asked.database = find_address(given);
     if (!asked.data_files.empty() && asked.database->is_default && given.database.empty()) asked.database.reset();
+    if (asked.database && asked.database->where == ":memory:" && !fs::is_directory(":memory:", ignored)) {
+        if (!given.database.empty() || !asked.administration.empty())
+            throw std::invalid_argument(
+                ":memory: is a new database, so it takes neither -d nor a command such as status");
+        asked.database.reset();
+    }
     // A server writes its backup on its own machine, and takes no relative path.
     if (asked.administration.size() == 2 && asked.administration[0] == "backup" && !asked.database->is_server)
         asked.administration[1] = fs::absolute(asked.administration[1]).string();

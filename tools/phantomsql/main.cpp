@@ -96,7 +96,7 @@ outcome carry_out(shell& sh, invocation const& asked) {
     if (asked.facts) return write_facts(sh, asked.header_namespace);
     if (asked.structs) return write_structs(sh, asked.header_namespace);
     if (!asked.administration.empty()) return keep_administering(sh, asked);
-    if (!asked.database && !asked.has_script() && !sh.quiet)
+    if (!asked.database && !asked.data_files.empty() && !asked.has_script() && !sh.quiet)
         std::cerr << "The tables are in memory. To keep them: phantomsql NAME.phantom " << asked.data_files[0] << "\n";
     if (sh.input.is_interactive) return interact(sh);
     bool stay = true;
