@@ -2,7 +2,8 @@
 
 Each field has a usual type, so that most operators apply, but may be missing or have any other value. The calls stay clear of the
 differences that docs/guides/documents.md lists: the keys of objects are in jsonb's order, only numbers are sorted, ranges have scalar
-bounds, and the paths of filters and expressions have no index into an array of arrays.
+bounds, the paths of filters and expressions have no index into an array of arrays, the `$in` of an upsert has two values, and
+the only member of a group key is never missing.
 """
 
 from __future__ import annotations
@@ -205,7 +206,7 @@ class Generator:
             options["arrayFilters"] = [self.pick({"i" + below: likely}, {"$or": [{"i": self.condition()}, {"i.n": likely}]})]
         if not step and self.chance(0.3):
             options["upsert"] = True
-            known = self.pick(self.value(), {"$in": [self.scalar()]}, {"$gt": 1})
+            known = self.pick(self.value(), {"$in": [self.scalar(), 9]}, {"$gt": 1})
             selection = self.pick(selection, {"_id": 99, self.pick(*PATHS): known}, {"_id": 99})
         change: dict[str, Json] = {"$setOnInsert": {"z": self.value()}} if "upsert" in options else {}
         for word, path, operand in self.several(lambda: self.edit(step and f"{array}.{step}"), self.pick(1, 1, 3), 1):
@@ -241,7 +242,7 @@ class Generator:
         def argument() -> Json:
             return "$" + self.pick(*PATHS) if self.chance(0.8) else {"$multiply": ["$k", 2]}
 
-        key = self.pick(None, "$k", "$k", argument(), {"y": argument()}, {"k": "$k", "y": argument()})
+        key = self.pick(None, "$k", "$k", argument(), {"y": {"$ifNull": [argument(), None]}}, {"k": "$k", "y": argument()})
         words = self.several(lambda: self.pick("$first", "$last", "$addToSet", "$push", "$min", "$max", "$sum", "$avg"), 3, 1)
         return {"$group": {"_id": key, **{"set" if word == "$addToSet" else word[1:]: {word: argument()} for word in words}}}
 

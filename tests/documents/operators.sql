@@ -194,3 +194,15 @@ reset work_mem;
 -- Long arrays are changed in one pass.
 select jsonb_array_length(d -> 'a'), d -> 'a' -> -1, jsonb_array_length(d -> 'b') from (select jsonb_agg(n) l from generate_series(1, 50000) n) s, phantom.changed(jsonb_build_object('a', l, 'b', l), jsonb_build_object('$inc', '{"a.$[]": 1}'::jsonb, '$addToSet', jsonb_build_object('b', jsonb_build_object('$each', l || '0')))) d;
 --> 50000|50001|50001
+-- These calls differ from MongoDB's, because programs depend on their results.
+create table places (_id bigint primary key, doc jsonb not null); insert into places values (1, '{"at": {"city": "Oslo"}, "secret": 7}');
+select doc from phantom.aggregate('places', '[{"$group": {"_id": {"at.city": "$at.city"}, "all": {"$push": {"a.b": "$secret"}}}}]');
+--> {"_id": {"at.city": "Oslo"}, "all": [{"a.b": 7}]}
+select doc from phantom.aggregate('places', '[{"$project": {"by": {"at.city": "$at.city"}}}]');
+--> {"by": {"at.city": "Oslo"}, "_id": 1}
+select doc from phantom.aggregate('places', '[{"$project": {"by": {"at.city": 1}}}]');
+--> ERROR:  22023: nested field "at.city" cannot contain a dot
+select doc from phantom.aggregate('places', '[{"$project": {"_id": "$at.city", "secret": 0}}]');
+--> {"at": {"city": "Oslo"}, "_id": "Oslo"}
+select doc from phantom.update('places', '{"_id": 2, "tags": {"$all": ["a"]}, "kind": {"$in": ["b"]}, "$or": [{"n": 1}]}', '{"$addToSet": {"tags": "a"}}', '{"upsert": true, "give": "after"}');
+--> {"_id": 2, "tags": ["a"]}

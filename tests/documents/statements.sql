@@ -175,7 +175,7 @@ select doc from phantom.aggregate('people', '[{"$sort": {"name": -1}}, {"$projec
 --> {"_id": "a", "city": "London"}
 select doc from phantom.aggregate('people', '[{"$group": {"_id": {"city": "$address.city"}, "sum": {"$sum": "$name"}, "avg": {"$avg": "$name"}}}, {"$sort": {"_id.city": 1}}]');
 --> {"_id": {"city": "London"}, "avg": null, "sum": 0}
---> {"_id": {"city": null}, "avg": null, "sum": 0}
+--> {"_id": {}, "avg": null, "sum": 0}
 select doc from phantom.aggregate('people', '[{"$match": {"age": 0}}, {"$count": "n"}]');
 --> {"n": 0}
 select doc from phantom.aggregate('people', '[{"$lookup": {}}]');

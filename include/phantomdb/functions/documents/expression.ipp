@@ -44,11 +44,8 @@ void check_operator_call(document_view call, std::size_t calls) {
 void check_nested_expression(document_view expression, std::size_t calls) {
     if (is_reference(expression)) return check_reference(expression.as_string());
     if (is_operator_call(expression)) return check_operator_call(expression, calls);
-    for (std::size_t i = 0; i < expression.size(); ++i) {
-        if (expression.is_object() && expression.key(i).find('.') != std::string_view::npos)
-            refuse("member \"" + std::string(expression.key(i)) + "\" of a computed object cannot contain a dot");
+    for (std::size_t i = 0; i < expression.size(); ++i)
         check_nested_expression(expression.is_object() ? expression.member(i) : expression.element(i), calls);
-    }
 }
 
 }  // namespace

@@ -255,26 +255,16 @@ private:
     bool is_of_element_;  ///< The filter tests an array element, not a whole document.
 };
 
-/// Returns the one value that a condition requires, if there is one.
-maybe_value required_value(document_view condition) {
-    if (!has_operators(condition)) return condition;
-    if (maybe_value const value = condition.find("$eq")) return value;
-    for (std::string_view const word : {"$in", "$all"}) {
-        maybe_value const list = condition.find(word);
-        if (list && list->size() == 1 && !has_operators(list->element(0))) return list->element(0);
-    }
-    return std::nullopt;
-}
-
+/// MongoDB also copies the single value of a `$in`, `$all` or `$or`. A `$push` to that path would then fail.
 void add_filter_equalities(std::string& document, document_view filter) {
     for (std::size_t i = 0; i < filter.size(); ++i) {
         std::string_view const key = filter.key(i);
         document_view const operand = filter.member(i);
         check_cancelled();
-        if (key == "$and" || (key == "$or" && operand.size() == 1)) {
+        if (key == "$and") {
             for (std::size_t k = 0; k < operand.size(); ++k) add_filter_equalities(document, operand.element(k));
         } else if (!key.starts_with('$')) {
-            if (maybe_value const value = required_value(operand))
+            if (maybe_value const value = has_operators(operand) ? operand.find("$eq") : operand)
                 document = with_value_at(document_view(document), key, value);
         }
     }

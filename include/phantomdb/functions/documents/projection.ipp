@@ -30,8 +30,19 @@ bool is_find_slice(document_view value) {
     return operand->size() == 2 && operand->element(0).is_number() && operand->element(1).is_number();
 }
 
+/// An object without flags is a value, not nested fields, if one of its names cannot be a step of a path.
+bool has_literal_names(document_view object) {
+    bool has_one = false;
+    for (std::size_t i = 0; i < object.size(); ++i) {
+        if (object.member(i).is_boolean() || object.member(i).is_number()) return false;
+        has_one |= object.key(i).empty() || object.key(i).find('.') != std::string_view::npos;
+    }
+    return has_one;
+}
+
 field_action action_of(document_view value, projection_kind kind) {
-    if (value.is_object() && value.size() > 0 && !is_operator_call(value)) return field_action::descend;
+    if (value.is_object() && value.size() > 0 && !is_operator_call(value))
+        return has_literal_names(value) ? field_action::compute : field_action::descend;
     if (kind == projection_kind::add_fields) return field_action::compute;
     if (value.is_boolean() || value.is_number()) return is_truthy(value) ? field_action::keep : field_action::drop;
     return kind == projection_kind::find && is_find_slice(value) ? field_action::slice : field_action::compute;
@@ -45,14 +56,14 @@ bool is_inclusion(document_view fields, bool is_nested = false) {
         if (action == field_action::slice) continue;
         if (action == field_action::descend) {
             if (is_inclusion(fields.member(i), true)) return true;
-        } else if (!is_nested && fields.key(i) == "_id" && action != field_action::compute) {
-            keeps_id = action == field_action::keep;
+        } else if (!is_nested && fields.key(i) == "_id") {
+            keeps_id = action != field_action::drop;
         } else if (action != field_action::drop) {
             return true;
         }
     }
     if (!keeps_id) return false;
-    // `"_id": 1` may also stand beside dropped fields.
+    // A kept or computed `_id` may also stand beside dropped fields.
     auto const drops = [](auto const& self, document_view value) -> bool {
         field_action const action = action_of(value, projection_kind::find);
         for (std::size_t i = 0; action == field_action::descend && i < value.size(); ++i) {

@@ -156,7 +156,7 @@ private:
         documents::maybe_value const key = members.find("_id");
         if (!key)
             documents::refuse("$group needs an object with _id", "\"_id\": null makes one group of all documents.");
-        std::string inputs = group_key(*key) + " AS id", outputs = "'_id', g.id";
+        std::string inputs = "coalesce(" + value_of({*key}) + ", 'null') AS id", outputs = "'_id', g.id";
         for (std::size_t i = 0; i < members.size(); ++i) {
             if (members.key(i) == "_id") continue;
             std::string const column = "v" + std::to_string(i);
@@ -165,14 +165,6 @@ private:
         }
         continue_with("SELECT pg_catalog.jsonb_build_object(" + outputs + ") AS doc FROM (" + rows_.select(inputs) +
                       ") g GROUP BY g.id");
-    }
-
-    /// A missing key counts as null. As in MongoDB, so does the only member of an object.
-    std::string group_key(document_view key) const {
-        if (!key.is_object() || key.size() != 1 || documents::is_operator_call(key))
-            return "coalesce(" + value_of({key}) + ", 'null')";
-        documents::check_expression(key);
-        return "pg_catalog.jsonb_build_object(" + quote_text(key.key(0)) + ", " + value_of({key.member(0)}) + ")";
     }
 
     std::string value_of(given_json const& expression) const {
