@@ -85,7 +85,7 @@ class Suite:
             self.check(name, "testing", "lets Node end without close()", self.forgets_close)
             self.check(name, "package", "chooses hosts as libpq does and refuses what JSON loses", self.parameters)
         if name == "go":
-            self.check(name, "package", "writes instants and refuses what JSON loses", self.go_tests)
+            self.check(name, "package", "keeps the forms of values and refuses what JSON loses", self.go_tests)
         # The server comes last, as its last check damages the installed package.
         for on in ["postgres", "cluster", "server"] if self.options.postgres else ["cluster", "server"]:
             with tempfile.TemporaryDirectory(prefix="phantomdb-stage-") as folder, servers.ending_all():

@@ -22,7 +22,8 @@ type Querier interface {
 // Collection is a table with _id and doc jsonb, whose documents are T by encoding/json. A field for the key is
 // tagged `json:"_id,omitempty"`. Each read or write is one statement, which only [Transact] repeats.
 //
-// A [time.Time] in a document, filter or change is written in UTC with milliseconds, as in the other SDKs.
+// Use [Timestamp] for instants that are sorted, compared or shared with other SDKs. A time.Time keeps its zone and its
+// nanoseconds, so its text does not sort by time.
 type Collection[T any] struct {
 	source Querier
 	name   string

@@ -8,78 +8,59 @@ import (
 	"fmt"
 	"math"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 )
-
-// instantLayout is the form of JavaScript's Date.toISOString. Its fixed width makes instants sort as strings.
-const instantLayout = "2006-01-02T15:04:05.000Z"
 
 // maxDepth ends the inspection of a value that contains itself.
 const maxDepth = 10000
 
 var (
-	timeType          = reflect.TypeFor[time.Time]()
 	jsonMarshalerType = reflect.TypeFor[json.Marshaler]()
 	textMarshalerType = reflect.TypeFor[encoding.TextMarshaler]()
+	errTooDeep        = errors.New("phantomdb: the document contains itself, or is nested too deeply")
 )
 
-// marshal is [json.Marshal], but writes each time.Time in instantLayout, and fails for values that JSON would change.
-// encoding/json has no hook for a type, so this finds the instants by reflection and replaces them in its output.
+// marshal is [json.Marshal], but fails for a value that JSON would lose or change, and names its path.
 func marshal(value any) ([]byte, error) {
-	var inspection inspector
-	if err := inspection.visit(reflect.ValueOf(value), 0); err != nil {
-		return nil, err
-	}
 	text, err := json.Marshal(value)
-	if err != nil || len(inspection.instants) == 0 {
+	inspection := inspector{output: text}
+	problem := inspection.visit(reflect.ValueOf(value), 0)
+	if problem == nil || err == nil && errors.Is(problem, errTooDeep) { // encoding/json can skip a cycle.
 		return text, err
 	}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	var tree any
-	if err := decoder.Decode(&tree); err != nil {
-		return nil, err
-	}
-	for _, instant := range inspection.instants {
-		tree = replaceInstant(tree, instant.path, instant.value)
-	}
-	return json.Marshal(tree)
+	return nil, problem
 }
 
-// replaceInstant leaves the node unchanged if encoding/json has omitted the field, or preferred another of its name.
-func replaceInstant(node any, path []string, value time.Time) any {
-	if len(path) == 0 {
-		if text, ok := node.(string); ok && text == value.Format(time.RFC3339Nano) {
-			return value.UTC().Format(instantLayout)
+// inspector visits the parts of one value that encoding/json may write. path leads to the current part.
+type inspector struct {
+	path    []string
+	output  []byte // It is nil if encoding/json has failed.
+	decoded any
+}
+
+// written returns the output at the current path. That tells whether encoding/json has omitted the current part, or
+// preferred another field of its name, so that the inspector need not repeat those rules.
+func (in *inspector) written() any {
+	if in.decoded == nil {
+		decoder := json.NewDecoder(bytes.NewReader(in.output))
+		decoder.UseNumber()
+		if decoder.Decode(&in.decoded) != nil {
+			return nil
 		}
-		return node
 	}
-	switch container := node.(type) {
-	case map[string]any:
-		if member, ok := container[path[0]]; ok {
-			container[path[0]] = replaceInstant(member, path[1:], value)
-		}
-	case []any:
-		if i, err := strconv.Atoi(path[0]); err == nil && i >= 0 && i < len(container) {
-			container[i] = replaceInstant(container[i], path[1:], value)
+	node := in.decoded
+	for _, step := range in.path {
+		elements, _ := node.([]any)
+		members, _ := node.(map[string]any)
+		if i, err := strconv.Atoi(step); err == nil && i >= 0 && i < len(elements) {
+			node = elements[i]
+		} else {
+			node = members[step]
 		}
 	}
 	return node
-}
-
-type locatedInstant struct {
-	path  []string
-	value time.Time
-}
-
-// inspector visits the parts of one value that encoding/json writes. path leads to the current part.
-type inspector struct {
-	path     []string
-	instants []locatedInstant
 }
 
 func (in *inspector) refuse(description string) error {
@@ -99,19 +80,17 @@ func (in *inspector) visitPart(step string, value reflect.Value, depth int) erro
 func (in *inspector) visit(value reflect.Value, depth int) error {
 	switch kind := value.Kind(); {
 	case depth > maxDepth:
-		return errors.New("phantomdb: the document contains itself, or is nested too deeply")
+		return errTooDeep
 	case kind == reflect.Invalid:
 	case kind == reflect.Pointer || kind == reflect.Interface:
 		return in.visit(value.Elem(), depth+1)
-	case kind == reflect.Struct && value.Type() == timeType && value.CanInterface():
-		return in.visitInstant(value.Interface().(time.Time))
 	case marshalsItself(value):
 	case kind == reflect.Float32 || kind == reflect.Float64:
-		if number := value.Float(); math.IsNaN(number) || math.IsInf(number, 0) {
+		if number := value.Float(); in.output == nil && (math.IsNaN(number) || math.IsInf(number, 0)) {
 			return in.refuse(fmt.Sprint(number, ", which JSON cannot hold"))
 		}
 	case kind == reflect.String:
-		if !utf8.ValidString(value.String()) {
+		if text := value.String(); !utf8.ValidString(text) && in.written() == string([]rune(text)) {
 			return in.refuse("a string that is not valid UTF-8: use a []byte")
 		}
 	case kind == reflect.Slice || kind == reflect.Array:
@@ -119,19 +98,18 @@ func (in *inspector) visit(value reflect.Value, depth int) error {
 	case kind == reflect.Map:
 		return in.visitMap(value, depth)
 	case kind == reflect.Struct:
-		if hidesContents(value) {
-			return in.refuse(fmt.Sprintf("a %s, which has no exported fields: convert it, or tag it `json:\"-\"`", value.Type()))
-		}
-		return in.visitFields(value, depth)
+		return in.visitStruct(value, depth)
 	}
 	return nil
 }
 
-func (in *inspector) visitInstant(value time.Time) error {
-	if year := value.UTC().Year(); year < 0 || year > 9999 {
-		return in.refuse("a time outside the years 0 to 9999, which would sort wrongly")
+func (in *inspector) visitStruct(value reflect.Value, depth int) error {
+	if !hidesContents(value) {
+		return in.visitFields(value, depth)
 	}
-	in.instants = append(in.instants, locatedInstant{slices.Clone(in.path), value})
+	if members, ok := in.written().(map[string]any); ok && len(members) == 0 {
+		return in.refuse(fmt.Sprintf("a %s, which has no exported fields: convert it, or tag it `json:\"-\"`", value.Type()))
+	}
 	return nil
 }
 
@@ -150,7 +128,7 @@ func (in *inspector) visitElements(value reflect.Value, depth int) error {
 func (in *inspector) visitMap(value reflect.Value, depth int) error {
 	for entry := value.MapRange(); entry.Next(); {
 		key := keyText(entry.Key())
-		if !utf8.ValidString(key) {
+		if !utf8.ValidString(key) && in.written() != nil {
 			return in.refuse("a map with a key that is not valid UTF-8")
 		}
 		if err := in.visitPart(key, entry.Value(), depth); err != nil {
@@ -167,7 +145,7 @@ func (in *inspector) visitFields(value reflect.Value, depth int) (err error) {
 		name, _, _ := strings.Cut(tag, ",")
 		embedsStruct := field.Anonymous && reflect.Indirect(member).Kind() == reflect.Struct
 		switch {
-		case tag == "-" || !field.IsExported() && !embedsStruct:
+		case tag == "-" || !field.IsExported() && !embedsStruct || isHandle(member):
 		case name != "":
 			err = in.visitPart(name, member, depth)
 		case !embedsStruct:
@@ -191,13 +169,22 @@ func marshalsItself(value reflect.Value) bool {
 }
 
 // hidesContents reports whether a struct, such as an error or a big.Int, holds something but would be written as {}.
+// The state of a lock is not content.
 func hidesContents(value reflect.Value) bool {
+	if value.Type().PkgPath() == "sync" && value.Type().Name() != "Map" {
+		return false
+	}
 	for i := range value.NumField() {
 		if field := value.Type().Field(i); field.IsExported() || field.Anonymous {
 			return false
 		}
 	}
 	return !value.IsZero()
+}
+
+// isHandle reports whether a field points to an opaque struct, such as a *log.Logger, which is not the document's data.
+func isHandle(field reflect.Value) bool {
+	return field.Kind() == reflect.Pointer && field.Elem().Kind() == reflect.Struct && hidesContents(field.Elem())
 }
 
 // keyText returns the name that encoding/json gives to a key. For an unsupported key, json.Marshal reports the error.

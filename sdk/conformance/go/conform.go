@@ -258,6 +258,8 @@ func tagged(value any) any {
 		for key, member := range container {
 			switch text, _ := member.(string); key {
 			case "#instant":
+				return phantomdb.Timestamp{Time: must(time.Parse(time.RFC3339, text))}
+			case "#time":
 				return must(time.Parse(time.RFC3339, text))
 			case "#decimal":
 				return json.Number(text)

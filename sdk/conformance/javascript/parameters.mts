@@ -121,19 +121,16 @@ test('documents hold only what JSON can', async () => {
     new Map([[1, 2]]),
     /x/,
     new Date(Number.NaN),
-    [undefined],
     new Uint8Array(1),
     Promise.resolve(),
     new Error('x'),
     new Set([1]).values(),
     Symbol(),
-    () => 1,
+    [() => 1],
     Object(Number.NaN),
     { toJSON: () => Number.NaN },
-    { [Symbol('or')]: 1 },
     new Secret(),
     new Blob(['x']),
-    new Date(8.64e15),
     cycle,
   ];
   for (const value of lost) {
@@ -141,6 +138,11 @@ test('documents hold only what JSON can', async () => {
     await assert.rejects(things.update({}, { $set: { value } }), TypeError);
     await assert.rejects(things.delete({ value }), TypeError);
   }
+  for (const value of [undefined, [undefined], () => 1, { [Symbol('or')]: 1 }, { $lt: new Date(8.64e15) }]) {
+    await assert.rejects(things.update({}, { $set: { value } }), TypeError);
+    await assert.rejects(things.delete({ value }), TypeError);
+  }
+  await assert.rejects(things.delete({ name: 'a', [Symbol('or')]: [] }), /the key Symbol\(or\)/);
   await assert.rejects(things.find({}, { limit: Number.NaN }), /"limit" is NaN/);
   await assert.rejects(things.update({}, {}, { arrayFilters: [{ x: undefined }] }), /"arrayFilters.0.x" is undefined/);
   assert.equal(sent.length, 0);
@@ -149,6 +151,24 @@ test('documents hold only what JSON can', async () => {
   }
   await things.insert({ absent: undefined, none: null, day: new Date(0), point: new Point() });
   assert.deepEqual(sent, ['[{"none":null,"day":"1970-01-01T00:00:00.000Z","point":{"x":1}}]']);
+});
+
+test('values that JSON.stringify stores sensibly keep its form', async () => {
+  let sent: string[] = [];
+  const query = async (_: string, values: string[]) => {
+    sent = values;
+    return { rows: [] };
+  };
+  const things = collection({ query } as unknown as pg.ClientBase, 'things');
+  const { rawJSON = Number } = JSON as { rawJSON?: (text: string) => unknown };
+  const tagged = { n: rawJSON('1.10'), never: new Date(8.64e15), [Symbol('metadata')]: 1 };
+  const document = { tagged, method: () => 1, secret: { toJSON: () => undefined }, pair: [1, undefined] };
+  await things.insert(document);
+  assert.deepEqual(sent, [JSON.stringify([document])]);
+  await things.updateOne({ never: tagged.never }, tagged);
+  assert.deepEqual(sent.slice(0, 2), [JSON.stringify({ never: tagged.never }), JSON.stringify(tagged)]);
+  await things.find({}, { limit: Infinity, fields: { a: 1, b: undefined as never } });
+  assert.deepEqual(sent, ['{}', '{"fields":{"a":1}}']);
 });
 
 test('decimals and large integers keep their digits', async () => {

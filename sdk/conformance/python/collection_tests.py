@@ -16,6 +16,7 @@ from uuid import UUID
 import phantomdb
 import psycopg
 from psycopg.rows import dict_row
+from psycopg.types.json import set_json_dumps, set_json_loads
 
 URL = os.environ["DATABASE_URL"]
 PEOPLE = [{"_id": name, "age": age} for name, age in zip("abcde", [3, 1, 5, 2, 4], strict=True)]
@@ -23,6 +24,14 @@ PEOPLE = [{"_id": name, "age": age} for name, age in zip("abcde", [3, 1, 5, 2, 4
 
 def ids(documents: Any) -> str:
     return "".join(document["_id"] for document in documents)
+
+
+def dump_with_str(value: object) -> str:
+    return json.dumps(value, default=str)
+
+
+def load_with_decimals(text: str | bytes) -> Any:
+    return json.loads(text, parse_float=Decimal)
 
 
 class Blocking(unittest.TestCase):
@@ -86,6 +95,18 @@ class Blocking(unittest.TestCase):
         with psycopg.connect(URL, row_factory=dict_row, cursor_factory=psycopg.RawCursor) as connection:
             self.assertEqual(phantomdb.collection(connection, "people").get("a"), PEOPLE[0])
 
+    def test_the_json_functions_of_a_connection_are_used(self) -> None:
+        noon = datetime(2026, 3, 1, 12, 0, 0, 123456)
+        with psycopg.connect(URL) as connection:
+            set_json_dumps(dump_with_str, connection)
+            set_json_loads(load_with_decimals, connection)
+            people = phantomdb.collection(connection, "people")
+            people.insert({"_id": "f", "at": noon, "price": Decimal("1.10"), "share": 0.1})
+            stored = [{"_id": "f", "at": "2026-03-01 12:00:00.123456", "price": "1.10", "share": Decimal("0.1")}]
+            self.assertEqual(people.find({"at": noon}), stored)
+            self.assertEqual(list(people.find({"at": noon}, batch_size=2)), stored)
+        self.assertRaises(ValueError, self.people.count, {"at": noon})
+
     def test_types_that_json_lacks(self) -> None:
         key = UUID("0190163D-8694-739B-AEA5-966C26F8AD91")
         self.people.insert({"_id": key, "day": date(2026, 3, 1), "pair": (True, 0.5), "by": {7: Decimal("1.10")}})
@@ -136,6 +157,13 @@ class Asynchronous(unittest.IsolatedAsyncioTestCase):
         cancelled.cancel()
         with self.assertRaises(asyncio.CancelledError):
             await cancelled
+
+    async def test_the_global_json_function_is_used(self) -> None:
+        set_json_dumps(dump_with_str)
+        self.addCleanup(set_json_dumps, json.dumps)
+        noon = datetime(2026, 3, 1, 12)
+        await self.people.update({"_id": "a"}, {"at": noon})
+        self.assertEqual(await self.people.find({"at": noon}), [{"_id": "a", "at": "2026-03-01 12:00:00"}])
 
     async def test_cursors_chain_and_iterate(self) -> None:
         for size in (None, 2):

@@ -3,7 +3,7 @@ import pg from 'pg';
 import type { Database } from './database.js';
 import ddl from './ddl.json';
 import { parseExactly } from './decimal.js';
-import { documentJson, exactJson } from './json.js';
+import { changeJson, documentJson, exactJson } from './json.js';
 
 export type Document = Record<string, unknown>;
 export type Id = string | number;
@@ -21,7 +21,7 @@ export interface FindOptions {
   /** Only these paths; with 0, all but these. */
   fields?: Record<string, 0 | 1>;
   skip?: number;
-  /** Unlike in MongoDB, 0 selects no documents. */
+  /** Unlike in MongoDB, 0 selects no documents. `Infinity` selects all. */
   limit?: number;
 }
 
@@ -46,9 +46,19 @@ function sortKeys(order: Order): Document[] {
   });
 }
 
-function optionsJson({ sort, ...others }: FindOptions & UpdateOneOptions): string {
-  const given = Object.entries({ ...others, sort: sort && sortKeys(sort) });
-  return exactJson(Object.fromEntries(given.filter(([, value]) => value !== undefined)));
+function withoutUndefined(members: object): Document {
+  return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined));
+}
+
+function optionsJson({ sort, fields, limit, ...others }: FindOptions & UpdateOneOptions): string {
+  return exactJson(
+    withoutUndefined({
+      ...others,
+      sort: sort && sortKeys(sort),
+      fields: fields?.constructor === Object ? withoutUndefined(fields) : fields,
+      limit: limit === Number.POSITIVE_INFINITY ? undefined : limit,
+    }),
+  );
 }
 
 /** A table with `_id` and `doc jsonb`. Each read or write is one statement, which only `transact` repeats. */
@@ -112,13 +122,13 @@ export class Collection<T extends object = Document> {
 
   /** Changes all that match. Gives how many matched or were inserted. */
   async update(filter: Document, change: Document | T, options: UpdateOptions = {}): Promise<number> {
-    return this.#count('update', exactJson(filter), exactJson(change), optionsJson(options));
+    return this.#count('update', exactJson(filter), changeJson(change), optionsJson(options));
   }
 
   /** Changes the first match, and gives it. */
   async updateOne(filter: Document, change: Document | T, options: UpdateOneOptions = {}): Promise<Stored<T> | null> {
     const one = optionsJson({ ...options, give: options.give ?? 'after', limit: 1 });
-    return (await this.#select<Stored<T>>('doc', 'update', exactJson(filter), exactJson(change), one))[0] ?? null;
+    return (await this.#select<Stored<T>>('doc', 'update', exactJson(filter), changeJson(change), one))[0] ?? null;
   }
 
   /** Deletes all that match. Gives how many. */

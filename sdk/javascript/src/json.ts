@@ -23,16 +23,24 @@ const opaqueObjects: [(value: object) => boolean, string][] = [
   [hidesContents, 'an object without enumerable properties: give it a toJSON method'],
 ];
 
+const RANGE_OPERATORS: unknown[] = ['$gt', '$gte', '$lt', '$lte'];
+const { isRawJSON } = JSON as { isRawJSON?: (value: unknown) => boolean };
+
+/** What a value is for. The more an omission could change the meaning of a call, the fewer are allowed. */
+type Purpose = 'document' | 'change' | 'filter';
+
 /** Writes one value. The path and the ancestors are those of the part that is being written. */
 class Writer {
   readonly #path: (string | number)[] = [];
   readonly #ancestors = new Set<object>();
 
-  constructor(private readonly omitsUndefined: boolean) {}
+  constructor(private readonly purpose: Purpose) {}
 
   write(original: unknown): string {
-    if (isDecimal(original)) return original.digits;
-    const value = this.#converted(original);
+    return this.#text(this.#converted(original));
+  }
+
+  #text(value: unknown): string {
     if (typeof value === 'string') return JSON.stringify(value);
     if (value === null || typeof value === 'boolean' || typeof value === 'bigint' || Number.isFinite(value)) {
       return String(value);
@@ -42,6 +50,7 @@ class Writer {
       this.#refuse(`${description}, which JSON cannot hold`);
     }
     if (isDecimal(value)) return value.digits;
+    if (isRawJSON?.(value)) return JSON.stringify(value);
     if (this.#ancestors.has(value)) this.#refuse('an object that contains itself');
     this.#ancestors.add(value);
     const text = Array.isArray(value) ? this.#array(value) : this.#object(value);
@@ -50,20 +59,25 @@ class Writer {
   }
 
   /** Applies `toJSON` and unwraps boxed primitives, as `JSON.stringify` does. */
-  #converted(value: unknown): unknown {
-    if (value === null || (typeof value !== 'object' && typeof value !== 'bigint')) return value;
-    const { toJSON } = value as { toJSON?: unknown };
-    if (typeof toJSON !== 'function') return types.isBoxedPrimitive(value) ? value.valueOf() : value;
-    if (types.isDate(value)) {
-      const year = value.getUTCFullYear();
-      if (Number.isNaN(year)) this.#refuse('an invalid Date, which JSON cannot hold');
-      if (year < 0 || year > 9999) this.#refuse('a Date outside the years 0 to 9999, which would sort wrongly');
+  #converted(original: unknown): unknown {
+    if (original === null || !['object', 'function', 'bigint'].includes(typeof original)) return original;
+    if (isDecimal(original)) return original;
+    const { toJSON } = original as { toJSON?: unknown };
+    const value = typeof toJSON === 'function' ? toJSON.call(original, String(this.#path.at(-1) ?? '')) : original;
+    if (types.isDate(original)) this.#checkDate(original, value);
+    return types.isBoxedPrimitive(value) ? value.valueOf() : value;
+  }
+
+  #checkDate(date: Date, converted: unknown): void {
+    if (converted === null && Number.isNaN(date.getTime())) this.#refuse('an invalid Date, which JSON cannot hold');
+    // Such a year has a sign and six digits. It reads back correctly, but sorts before all others.
+    if (RANGE_OPERATORS.includes(this.#path.at(-1)) && typeof converted === 'string' && /^[+-]/.test(converted)) {
+      this.#refuse('a Date outside the years 0 to 9999, which would compare wrongly');
     }
-    return toJSON.call(value, String(this.#path.at(-1) ?? ''));
   }
 
   #array(elements: unknown[]): string {
-    return `[${Array.from(elements, (element, index) => this.#part(index, element)).join(',')}]`;
+    return `[${Array.from(elements, (element, index) => this.#part(index, element) ?? 'null').join(',')}]`;
   }
 
   #object(value: object): string {
@@ -72,22 +86,30 @@ class Writer {
       const opaque = opaqueObjects.find(([matches]) => matches(value));
       if (opaque) this.#refuse(opaque[1]);
     }
-    for (const symbol of Object.getOwnPropertySymbols(value)) {
-      if (Object.prototype.propertyIsEnumerable.call(value, symbol)) {
-        this.#refuse(`an object with the key ${String(symbol)}, which JSON cannot hold`);
+    const entries = Object.entries(value);
+    // Other libraries write operators as symbols. In stored values, symbols are the metadata of frameworks.
+    if (this.purpose === 'filter' || (this.purpose === 'change' && entries.length === 0)) {
+      for (const symbol of Object.getOwnPropertySymbols(value)) {
+        if (Object.prototype.propertyIsEnumerable.call(value, symbol)) {
+          this.#refuse(`an object with the key ${String(symbol)}, which JSON cannot hold`);
+        }
       }
     }
     const members: string[] = [];
-    for (const [key, member] of Object.entries(value)) {
-      if (member !== undefined || !this.omitsUndefined)
-        members.push(`${JSON.stringify(key)}:${this.#part(key, member)}`);
+    for (const [key, member] of entries) {
+      const text = this.#part(key, member);
+      if (text !== undefined) members.push(`${JSON.stringify(key)}:${text}`);
     }
     return `{${members.join(',')}}`;
   }
 
-  #part(step: string | number, value: unknown): string {
+  /** Returns nothing for a part of a new document that holds no data. */
+  #part(step: string | number, original: unknown): string | undefined {
+    const isMember = typeof step === 'string';
     this.#path.push(step);
-    const text = this.write(value);
+    const value = this.#converted(original);
+    const isAbsent = this.purpose === 'document' && (value === undefined || (isMember && typeof value === 'function'));
+    const text = isAbsent ? undefined : this.#text(value);
     this.#path.pop();
     return text;
   }
@@ -97,8 +119,11 @@ class Writer {
   }
 }
 
-/** For filters and changes: `delete({ name: undefined })` must not become `delete({})`. */
-export const exactJson = (value: unknown): string => new Writer(false).write(value);
+/** For filters and pipelines: `delete({ name: undefined })` must not become `delete({})`. */
+export const exactJson = (value: unknown): string => new Writer('filter').write(value);
 
-/** For new documents. A property that is `undefined` is left out, and so reads back as `undefined`. */
-export const documentJson = (value: unknown): string => new Writer(true).write(value);
+/** For changes, which are as strict as filters, but ignore symbols beside other keys. */
+export const changeJson = (value: unknown): string => new Writer('change').write(value);
+
+/** For new documents. Methods, symbol keys and `undefined` properties are left out; `[undefined]` becomes `[null]`. */
+export const documentJson = (value: unknown): string => new Writer('document').write(value);

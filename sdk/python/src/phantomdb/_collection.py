@@ -10,7 +10,6 @@ from . import _document_calls as calls
 from ._database import AsyncDatabase, Database
 from ._document_calls import Document, Fields, Json, Order, Statement, Version
 from ._document_cursors import AsyncDocumentCursor, DocumentCursor, DocumentList, Query
-from ._document_json import encode
 from ._document_source import AsyncSource, Source
 
 Id = str | int
@@ -96,7 +95,7 @@ class Collection:
 
         `sort` is `[("age", -1), ("name", 1)]` or `{"age": -1, "name": 1}`. `fields` is `{"name": 1}` or `["name"]`.
         """
-        query = Query(encode(filter or {}), fields, sort, skip, limit, batch_size)
+        query = Query(filter or {}, fields, sort, skip, limit, batch_size)
         return DocumentCursor(self._source, query, batch_size) if batch_size else DocumentList.read(self._source, query)
 
     def find_one(
@@ -193,7 +192,7 @@ class AsyncCollection:
         batch_size: int | None = None,
     ) -> AsyncDocumentCursor:
         """Await the result for a list, or read it with `async for`."""
-        return AsyncDocumentCursor(self._source, Query(encode(filter or {}), fields, sort, skip, limit, batch_size))
+        return AsyncDocumentCursor(self._source, Query(filter or {}, fields, sort, skip, limit, batch_size))
 
     async def find_one(
         self,

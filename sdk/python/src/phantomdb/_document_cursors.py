@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from itertools import islice
 from typing import Any, TypeVar
 
-from ._document_calls import Call, Document, Fields, Order, options
+from ._document_calls import Call, Document, Fields, Json, Order, options
 from ._document_source import AsyncSource, Source
 
 C = TypeVar("C", bound="_Chaining")
@@ -15,9 +15,9 @@ C = TypeVar("C", bound="_Chaining")
 
 @dataclass(frozen=True)
 class Query:
-    """Holds the arguments of `find`. The filter is JSON text."""
+    """Holds the arguments of `find`."""
 
-    filter: str
+    filter: Json
     fields: Fields | None
     sort: Order | None
     skip: int | None

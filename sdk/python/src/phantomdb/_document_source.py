@@ -20,13 +20,13 @@ def _values(rows: list[Any], decimals: bool) -> list[Any]:
     return [decode_exactly(value) if decimals else value for (value,) in rows]
 
 
-def _execute(connection: Connection[Any], text: str, parameters: list[str] | None = None) -> Cursor[Any]:
+def _execute(connection: Connection[Any], text: str, parameters: list[object] | None = None) -> Cursor[Any]:
     """Bypasses the connection's row and cursor factories, which the program may have set."""
     return Cursor(connection, row_factory=tuple_row).execute(text, parameters)
 
 
 async def _execute_async(
-    connection: AsyncConnection[Any], text: str, parameters: list[str] | None = None
+    connection: AsyncConnection[Any], text: str, parameters: list[object] | None = None
 ) -> AsyncCursor[Any]:
     return await AsyncCursor(connection, row_factory=tuple_row).execute(text, parameters)
 
@@ -41,14 +41,14 @@ class Source:
 
     def run(self, call: Call[T]) -> T:
         with self._connection() as connection:
-            cursor = _execute(connection, *call.statement(self.name, as_text=self.decimals))
+            cursor = _execute(connection, *call.statement(self.name, connection.adapters, self.decimals))
             return call.result(_values(cursor.fetchall(), self.decimals))
 
     def stream(self, call: Call[Any], batch_size: int) -> Generator[Any, None, None]:
         """Reads through a server-side cursor. On a database, this holds a connection until the generator ends."""
-        text, parameters = call.statement(self.name, as_text=self.decimals)
         cursor, is_pooled = f"phantomdb_find_{next(_CURSOR_NUMBERS)}", isinstance(self.target, Database)
         with self._connection() as connection:
+            text, parameters = call.statement(self.name, connection.adapters, self.decimals)
             try:
                 if is_pooled:
                     _execute(connection, "begin read only")
@@ -90,13 +90,13 @@ class AsyncSource:
 
     async def run(self, call: Call[T]) -> T:
         async with self._connection() as connection:
-            cursor = await _execute_async(connection, *call.statement(self.name, as_text=self.decimals))
+            cursor = await _execute_async(connection, *call.statement(self.name, connection.adapters, self.decimals))
             return call.result(_values(await cursor.fetchall(), self.decimals))
 
     async def stream(self, call: Call[Any], batch_size: int) -> AsyncGenerator[Any, None]:
-        text, parameters = call.statement(self.name, as_text=self.decimals)
         cursor, is_pooled = f"phantomdb_find_{next(_CURSOR_NUMBERS)}", isinstance(self.target, AsyncDatabase)
         async with self._connection() as connection:
+            text, parameters = call.statement(self.name, connection.adapters, self.decimals)
             try:
                 if is_pooled:
                     await _execute_async(connection, "begin read only")
