@@ -173,13 +173,16 @@ void execute_once(phantomdb_statement& statement, std::span<phantomdb_parameter 
 
 void execute_statement(phantomdb_statement& statement, std::span<phantomdb_parameter const> parameters,
                        collecting_sink& sink) {
-    for (;;) {
+    for (bool is_first_attempt = true;; is_first_attempt = false) {
         try {
             return execute_once(statement, parameters, sink);
         } catch (error const& failure) {
             // The schema has changed just now, or a routine has changed it within the open transaction.
+            // The columns also depend on search_path and on the files that are read, which have no version.
             if (failure.message != sql::stale_plan_message || failure.code != errc::feature_not_supported) throw;
-            bool const is_outdated = statement.schema_version != statement.session->schema_version();
+            if (!failure.context.empty()) throw;  // It comes from within a routine, which may have committed.
+            bool const is_outdated =
+                is_first_attempt || statement.schema_version != statement.session->schema_version();
             statement.prepared.reset();
             if (!is_outdated || statement.session->engine.status() != sql::transaction_status::idle) throw;
         }
