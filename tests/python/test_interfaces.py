@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import pathlib
 import re
 import shutil
@@ -89,6 +90,13 @@ class Interfaces(places.Anywhere):
                     raise KeyError
         self.assertEqual(db.cursor().execute("select name from pending where id = 2").fetchall(), [("with",)])
         db.rollback()
+
+    def test_a_cursor_or_a_server_keeps_its_database_open(self) -> None:
+        cursor = phantomdb.connect(self.new_location()).cursor()
+        with phantomdb.connect(self.new_location()).serve() as server:
+            gc.collect()
+            self.assertEqual(cursor.execute("select 1").fetchall(), [(1,)])
+            psycopg.connect(server.url).close()
 
     def test_sqlalchemy(self) -> None:
         for location in self.new_location(), self.db:

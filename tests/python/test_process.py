@@ -39,11 +39,11 @@ class Process(places.Case):
         folder.mkdir()
         program = """
             import os, phantomdb, psycopg
-            for address in "localhost:5432", "app@db1/shop", "mysql://db1/shop", "nonsense=1":
+            for address in "localhost:5432", "app@db1/shop", "mysql://db1/shop", "nonsense=1", "postgresql//app:secret@db1/shop":
                 try:
                     phantomdb.connect(address)
-                except psycopg.ProgrammingError:
-                    pass
+                except psycopg.ProgrammingError as error:
+                    assert '"./"' in str(error)
             db = phantomdb.connect("./a=b.phantom")
             print(os.listdir())
             os.chdir("/")
@@ -52,6 +52,14 @@ class Process(places.Case):
         self.assertRaisesRegex(psycopg.OperationalError, "not", phantomdb.connect, folder)  # It holds other files.
         self.assertRaises(psycopg.OperationalError, phantomdb.connect, folder / "a=b.phantom", kwargs={"dbname": "none"})
         self.output_of("import sys, phantomdb; phantomdb.connect(sys.argv[1]).query('table t')", folder / "a=b.phantom")
+
+    def test_paths_mean_what_they_mean_in_a_shell(self) -> None:
+        folder = places.new_directory()
+        (folder / "home/inner").mkdir(parents=True)
+        (folder / "link").symlink_to("home/inner")
+        program = "import phantomdb; phantomdb.connect('~/a'); phantomdb.connect('link/../b')"
+        self.output_of(program, cwd=folder, env=os.environ | {"HOME": str(folder / "home")})
+        self.assertEqual((sorted(os.listdir(folder)), sorted(os.listdir(folder / "home"))), (["home", "link"], ["a", "b", "inner"]))
 
     def test_variables_of_libpq_do_not_redirect_it(self) -> None:
         variables = {"PGHOST": "127.0.0.1", "PGHOSTADDR": "127.0.0.1", "PGPORT": str(servers.free_port()), "PGUSER": "x", "PGDATABASE": "x"}
@@ -70,6 +78,8 @@ class Process(places.Case):
         first, second = phantomdb.connect(directory), phantomdb.connect(str(directory))
         first.execute("create table t as select 1")
         first.close()
+        second.cursor().execute("table t")
+        second.serve().close()
         self.assertEqual(second.query("table t"), [(1,)])
         self.assertIn(str(os.getpid()), self.output_of(program, directory))
         del second  # The last reference closes it.
@@ -114,14 +124,15 @@ class Process(places.Case):
             self.assertEqual((process.wait(), process.stderr.read()), (0, ""))
 
     def test_close_ends_the_statements_of_other_threads(self) -> None:
-        directory = places.new_directory()
-        with ThreadPoolExecutor() as threads, phantomdb.connect(directory) as db:
-            db.execute("create table t (id int)")
-            sleeper = threads.submit(db.execute, "insert into t select 1 from pg_sleep(600)")
-            wait_for_sleeper(db)  # This also shows that the sleeper does not hold the GIL.
-        self.assertIsInstance(sleeper.exception(), psycopg.OperationalError)
-        with phantomdb.connect(directory) as db:
-            self.assertEqual(db.query("table t"), [])
+        for isolation in None, "serializable":  # The second goes through the pool.
+            directory = places.new_directory()
+            with ThreadPoolExecutor() as threads, phantomdb.connect(directory) as db:
+                db.execute("create table t (id int)")
+                sleeper = threads.submit(db.execute, "insert into t select 1 from pg_sleep(600)", isolation=isolation)
+                wait_for_sleeper(db)  # This also shows that the sleeper does not hold the GIL.
+            self.assertIsInstance(sleeper.exception(), psycopg.OperationalError)
+            with phantomdb.connect(directory) as db:
+                self.assertEqual(db.query("table t"), [])
 
     def test_exit_with_open_handles(self) -> None:
         program = """

@@ -146,6 +146,18 @@ class Statements(places.Anywhere):
         self.assertEqual(self.db.query("table scripted"), [(1,)])
         self.assertEqual(self.db.query("show transaction_isolation", isolation="serializable"), [("serializable",)])
 
+    def test_a_script_never_runs_twice(self) -> None:
+        async def run_async(script: str) -> None:
+            async with await phantomdb.connect_async(self.db.url) as db:
+                await db.execute(script)
+
+        self.db.execute("create table once (id int)")
+        for run in self.db.execute, lambda script: asyncio.run(run_async(script)):
+            self.assertRaisesRegex(errors.ActiveSqlTransaction, "VACUUM", run, "insert into once values (1); commit; begin; vacuum")
+            # A second attempt would have neither retries nor a deadline.
+            self.assertRaises(errors.ActiveSqlTransaction, run, "set transaction isolation level serializable; delete from once")
+        self.assertEqual(self.db.query("table once"), [(1,), (1,)])
+
     def test_session_commands_are_refused(self) -> None:
         for text in "begin", "-- c\n ROLLBACK", "set search_path = x", "create temp table t ()":
             self.assertRaisesRegex(psycopg.ProgrammingError, "Use transact", self.db.execute, text)
@@ -157,12 +169,18 @@ class Statements(places.Anywhere):
             for _ in range(8):
                 self.assertEqual(repr(self.db.query("insert into changing values (%s) returning *", ["007"])), repr([(expected,)]))
 
+    def test_statements_follow_changes_of_files(self) -> None:
+        file = places.new_directory().with_suffix(".csv")
+        for content, expected in ("a\n1\n", (1,)), ("a\n2\n", (2,)), ("a,b\n3,x\n", (3, "x")), ("a\ntext\n", ("text",)):
+            file.write_text(content)
+            self.assertEqual(self.db.query(f"select * from read_csv('{file}')"), [expected])
+
     def test_the_time_zone_of_the_database_applies(self) -> None:
         with phantomdb.connect(self.new_location()) as db:
             db.execute(f"alter database {db.query('select current_database()', read_only=True)[0][0]} set timezone = 'Europe/Oslo'")
             db.pool.drain()
             result = db.execute("select '2024-07-01 00:00Z'::timestamptz")
-            self.assertEqual(repr(result.fetchone()[0].timetz()), "datetime.time(2, 0, tzinfo=zoneinfo.ZoneInfo(key='Europe/Oslo'))")
+        self.assertEqual(repr(result.fetchone()[0].timetz()), "datetime.time(2, 0, tzinfo=zoneinfo.ZoneInfo(key='Europe/Oslo'))")
 
     def test_deadline(self) -> None:
         self.db.execute("create table slow (id int)")

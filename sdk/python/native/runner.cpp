@@ -25,6 +25,15 @@ struct runner_object {
 
 runner_object& runner_of(PyObject* self) { return *reinterpret_cast<runner_object*>(self); }
 
+/// Creates the loaders for `formats` now, because that needs the open database and a result may outlive it.
+/// An ordinary failure is left to the first fetch, since the statement has committed. Returns false after an exception.
+bool create_loaders(runner_object const& runner, std::string const& formats) {
+    if (reference(PyMapping_GetItemString(runner.contexts, formats.c_str()))) return true;
+    if (PyErr_ExceptionMatches(PyExc_Exception) == 0) return false;
+    PyErr_Clear();
+    return true;
+}
+
 /// Runs `statement`, which stands for `sql` with `parameters`. The engine must be open.
 PyObject* run_request(runner_object& runner, request statement, PyObject* sql, PyObject* parameters) {
     session_pool& pool = *runner.engine->sessions;  // `Engine.close` waits until the session is back.
@@ -38,7 +47,12 @@ PyObject* run_request(runner_object& runner, request statement, PyObject* sql, P
     response answer;
     without_gil([&] { answer = pool.run(*session, statement); });
     std::shared_ptr<std::string const> formats = session->formats;
+    bool const needs_loaders = answer.result != nullptr && std::exchange(session->has_new_formats, false);
     pool.give_back(*session);
+    if (needs_loaders && !create_loaders(runner, *formats)) {
+        phantomdb_result_free(answer.result);
+        return nullptr;
+    }
     if (answer.result != nullptr)
         return make_rows(runner.result_type, answer.result, runner.contexts, std::move(formats));
     if (answer.error == nullptr) return PyErr_NoMemory();

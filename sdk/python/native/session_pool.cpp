@@ -53,6 +53,7 @@ void read_formats(pooled_session& session) {
     }
     session.formats = std::make_shared<std::string const>(std::move(lines));
     session.settings_version = phantomdb_settings_version(session.handle);
+    session.has_new_formats = true;
 }
 
 bool ends_session(phantomdb_error const* error) {

@@ -48,6 +48,7 @@ struct pooled_session {
     /// The settings that values are printed with, in lines: TimeZone, DateStyle and IntervalStyle.
     std::shared_ptr<std::string const> formats;
     std::uint64_t settings_version = 0;
+    bool has_new_formats = false;  ///< The pool sets this, and its user clears it.
 
     // The running thread sets these two before `state` leaves `idle`.
     double seconds = 0;

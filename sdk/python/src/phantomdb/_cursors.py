@@ -13,6 +13,8 @@ from ._site import Site
 
 
 class _ThreadConnection(Connection[Any]):
+    site: Site  # A cursor thus keeps an embedded database open.
+
     def __del__(self, *_: object) -> None:
         pass  # It ends with its thread, so the program has nothing to close.
 
@@ -36,6 +38,7 @@ class ThreadSessions:
     def cursor(self, *arguments: Any, **options: Any) -> Cursor[Any]:
         if (connection := self._current()) is None:
             connection = _ThreadConnection.connect(**{**connection_defaults(), **self._site.parameters})
+            connection.site = self._site
             self._local.connection = connection
             self._all.add(connection)
         cursor: Cursor[Any] = connection.cursor(*arguments, **options)

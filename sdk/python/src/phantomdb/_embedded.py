@@ -16,7 +16,7 @@ from weakref import WeakSet
 import psycopg
 from psycopg_pool import PoolClosed
 
-from ._location import MEMORY, Location
+from ._location import Location, directory_of
 
 if TYPE_CHECKING:
     from ._native import Listener
@@ -31,9 +31,7 @@ class Embedded:
     _is_open = False
 
     def __init__(self, location: Location, dbname: str = "postgres") -> None:
-        directory = None if location == MEMORY else os.path.abspath(os.fsencode(location))
-        if directory is not None and b"\0" in directory:
-            raise ValueError("embedded null byte")
+        directory = directory_of(location)
         try:
             from . import _native
         except ImportError as error:

@@ -15,6 +15,7 @@ from typing import Any, Generic, Literal, Protocol, TypeVar, get_args
 
 from psycopg import BaseConnection
 from psycopg.pq import TransactionStatus
+from psycopg_pool import PoolClosed
 
 from ._errors import DeadlineExceeded, OutcomeUnknown, TransactionEnded, sqlstate_of
 from ._rules import Step, next_step
@@ -154,6 +155,8 @@ def _has_committed(backend: Backend[Tx], run: Run[T]) -> bool:
     while answer == "in progress" and run.time_left():
         try:
             answer = outcome(backend, run.transaction_id, run.time_left())
+        except PoolClosed:  # No server can be asked any more.
+            break
         except Exception:  # handed on, it would read as "nothing was committed"
             backend.drain()
         if answer == "in progress":
@@ -206,6 +209,8 @@ async def _has_committed_async(backend: AsyncBackend[Tx], run: Run[T]) -> bool:
     while answer == "in progress" and run.time_left():
         try:
             answer = await outcome_async(backend, run.transaction_id, run.time_left())
+        except PoolClosed:  # No server can be asked any more.
+            break
         except Exception:  # handed on, it would read as "nothing was committed"
             await backend.drain()
         if answer == "in progress":

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from psycopg import pq
-from psycopg.conninfo import conninfo_to_dict, make_conninfo
+from psycopg.conninfo import make_conninfo
 from psycopg_pool import AsyncConnectionPool, ConnectionPool
 
 from ._embedded import Embedded
-from ._location import Location, server_address
+from ._location import Location, parse_address, server_address
 
 if TYPE_CHECKING:
     from ._native import Listener
@@ -26,10 +26,12 @@ class Server:
     url: str
     console_url: str | None = None
     _listener: Listener | None = field(default=None, repr=False)
+    _embedded: Embedded | None = field(default=None, repr=False)  # It stays open while it is served.
 
     def close(self) -> None:
         if self._listener is not None:
             self._listener.close()
+        self._embedded = None
 
     def __enter__(self) -> Server:
         return self
@@ -52,7 +54,8 @@ class Site:
         keywords = {option.keyword.decode() for option in pq.Conninfo.parse(b"")}
         extra = {name: value for name, value in (options or {}).items() if name in keywords and value is not None}
         if (address := server_address(location or "")) is not None:
-            return Site(make_conninfo(address, **extra), {**conninfo_to_dict(address), **extra})
+            parameters = parse_address(address)
+            return Site(make_conninfo(address, **extra), {**parameters, **extra})
         embedded = Embedded(location or "", extra.get("dbname") or "postgres")
         return Site(embedded.url, {**embedded.parameters, **extra}, embedded)
 
@@ -68,7 +71,7 @@ class Site:
         listener = self.embedded.serve(address, console)
         host = address if address.endswith("]") or ":" not in address else address.rpartition(":")[0]
         url = f"postgresql://postgres@{host}:{listener.port()}/{quote(self.embedded.dbname, safe='')}"
-        return Server(url, listener.console(), listener)
+        return Server(url, listener.console(), listener, self.embedded)
 
     def close(self) -> None:
         if self.embedded is not None:

@@ -52,6 +52,21 @@ def _one_timeout_error(run: Run[Result]) -> Iterator[None]:
         raise DeadlineExceeded from error
 
 
+@contextmanager
+def _refusing_scripts(refusal: errors.ActiveSqlTransaction) -> Iterator[None]:
+    """Surrounds the second attempt at a text, which a server has refused to run in a transaction.
+
+    A script may have committed a part of itself in the first attempt, and so must not run again. The second attempt
+    therefore uses a pipeline, in which a server accepts only a single statement.
+    """
+    try:
+        yield
+    except errors.SyntaxError as error:
+        if "multiple commands" in str(error):
+            raise refusal from None
+        raise
+
+
 def execute(backend: PoolBackend, sql: Query, params: Params | None, run: Run[Result]) -> Result:
     def work(tx: Connection[Any]) -> Result:
         # A statement that psycopg has prepared would fail after another session has changed its table's columns.
@@ -61,11 +76,14 @@ def execute(backend: PoolBackend, sql: Query, params: Params | None, run: Run[Re
     try:
         with _one_timeout_error(run):
             return _retry.transact(backend, work, run)
-    except errors.ActiveSqlTransaction:  # VACUUM, CREATE DATABASE and the like run once, outside a transaction.
+    except errors.ActiveSqlTransaction as error:  # VACUUM and the like run once, outside a transaction.
         if run.read_only:
             raise
-    with backend.pool.connection(run.time_left()) as connection:
-        return work(connection)
+        refusal = error.with_traceback(None)
+    with _refusing_scripts(refusal), backend.pool.connection(run.time_left()) as connection:
+        with connection.pipeline():
+            cursor = connection.execute(sql, params, prepare=False)  # type: ignore[arg-type]
+        return CursorResult(cursor)
 
 
 async def execute_async(backend: AsyncPoolBackend, sql: Query, params: Params | None, run: Run[Result]) -> Result:
@@ -77,8 +95,12 @@ async def execute_async(backend: AsyncPoolBackend, sql: Query, params: Params | 
     try:
         with _one_timeout_error(run):
             return await _retry.transact_async(backend, work, run)
-    except errors.ActiveSqlTransaction:
+    except errors.ActiveSqlTransaction as error:
         if run.read_only:
             raise
-    async with backend.pool.connection(run.time_left()) as connection:
-        return await work(connection)
+        refusal = error.with_traceback(None)
+    with _refusing_scripts(refusal):
+        async with backend.pool.connection(run.time_left()) as connection:
+            async with connection.pipeline():
+                cursor = await connection.execute(sql, params, prepare=False)  # type: ignore[arg-type]
+            return CursorResult(cursor)

@@ -12,9 +12,8 @@ from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 from django.db.backends.postgresql import base, client
-from psycopg.conninfo import conninfo_to_dict
 
-from .._location import Location, server_address
+from .._location import Location, parse_address, server_address
 from .._pool import connection_defaults
 from .._site import Site
 
@@ -57,7 +56,7 @@ class DatabaseWrapper(base.DatabaseWrapper):
         if not settings_dict.get("LOCATION"):
             raise ImproperlyConfigured('phantomdb.django needs a LOCATION: a directory, ":memory:" or a URL')
         address = server_address(settings_dict["LOCATION"]) or ""
-        _fill(settings_dict, {"dbname": "postgres", **connection_defaults(), **conninfo_to_dict(address)})
+        _fill(settings_dict, {"dbname": "postgres", **connection_defaults(), **parse_address(address)})
         super().__init__(settings_dict, *arguments, **options)
 
     def get_connection_params(self) -> dict[str, Any]:
