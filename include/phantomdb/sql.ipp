@@ -82,6 +82,7 @@
 #include <phantomdb/formats/parquet/value_decoder.ipp>
 #include <phantomdb/formats/parquet/writer.ipp>
 #include <phantomdb/formats/path_patterns.ipp>
+#include <phantomdb/formats/spool.ipp>
 #include <phantomdb/formats/sqlite/column_survey.ipp>
 #include <phantomdb/formats/sqlite/connection.ipp>
 #include <phantomdb/formats/sqlite/database.ipp>
@@ -322,6 +323,7 @@
 #include <phantomdb/sql/import/file_text.ipp>
 #include <phantomdb/sql/import/import_sources.ipp>
 #include <phantomdb/sql/import/joined_files.ipp>
+#include <phantomdb/sql/import/joined_headings.ipp>
 #include <phantomdb/sql/import/json_columns.ipp>
 #include <phantomdb/sql/import/json_rows.ipp>
 #include <phantomdb/sql/import/json_scanner.ipp>
@@ -332,6 +334,7 @@
 #include <phantomdb/sql/import/text_rows.ipp>
 #include <phantomdb/sql/import/text_table.ipp>
 #include <phantomdb/sql/import/type_conversion.ipp>
+#include <phantomdb/sql/import/typed_columns.ipp>
 #include <phantomdb/sql/import/typed_table.ipp>
 #include <phantomdb/sql/index/planning.ipp>
 #include <phantomdb/sql/instance.ipp>

@@ -9,6 +9,7 @@ import subprocess
 import unittest
 
 from programs import BUILD, ShellTest
+from sample_files import database
 
 ROWS = "select * from (values (1, E'a\\tb', E'{\"k\":\\n1}'::json), (-2, 'x,y', null)) as t (n, t, j)"
 FORMULAS = """select '=SUM(1,2)' as "=a", '+1+2' as b, '@home' as c, E'\\t-1' as d, -5 as n, 'Köln' as e, 'x;=1' as f"""
@@ -45,6 +46,33 @@ class Outputs(ShellTest):
             self.assertEqual(shown, " a \n---\n 1\n(1 row)\n\n")
             self.assertEqual([self.read(name) for name in ("1.tsv", "2.jsonl", "3.jsonl", "4.jsonl", "5.tsv", "6.tsv", "7.jsonl")],
                              ["a\tb\n1\t2\n", '{"c": 3}\n', *['{"a": 1, "b": 2}\n'] * 2, "a\tb\n1\t2\n", "1\t2\n", '{"a": 1}\n'])
+
+    def test_inputs_and_sqlite_databases_are_not_overwritten(self) -> None:
+        files = {"shop.db": database("create table a (n int); insert into a values (1)"), "a.csv": b"n,t\n1,x\n", "q.sql": b"select 1;\n"}
+        for name, content in files.items():
+            self.write(name, content)
+        os.link(self.folder / "a.csv", self.folder / "link.csv")
+        for arguments in (("shop.db", "-c", "table a", "-o", "shop.db"), (":memory:", "-c", "select 1 \\g shop.db"),
+                          (":memory:", "-c", "\\copy (select 1) to shop.db"), ("a.csv", "-c", "select 2", "-o", "./a.csv"),
+                          ("*.csv", "-c", "select 2", "-o", "link.csv"), ("a.csv", "-c", "\\o link.csv"),
+                          (":memory:", "-o", "a.csv", "-c", "\\import a.csv", "-c", "select 2"), (":memory:", "-f", "q.sql", "-o", "q.sql")):
+            with self.subTest(arguments):
+                done = self.shell(*arguments, status=None)
+                self.assertIn("choose another name", done.stderr)
+                self.assertNotEqual(done.returncode, 0)
+                self.assertEqual({name: (self.folder / name).read_bytes() for name in files}, files)
+        for value in "12":
+            self.shell(":memory:", "-Atc", f"select {value}", "-o", "x.db")
+            self.assertEqual(self.read("x.db"), f"{value}\n")
+        script = "".join(f"select 'select {n};' \\g made.sql\n\\i made.sql\n" for n in (1, 2))
+        self.assertEqual(self.shell(":memory:", "-qAt", given=script).stdout, "1\n2\n")
+
+    def test_copy_from_json_points_to_import(self) -> None:
+        self.shell("db", "-c", "create table t as select 1 as a, 2 as b", "-c", "\\copy t to r.jsonl")
+        for name in ("r.jsonl", self.write("r.txt", self.read("r.jsonl"))):
+            told = self.shell("db", "-c", f"\\copy t from {name}", status=3).stderr
+            self.assertIn("\\import FILE TABLE", told)
+            self.assertNotIn("FORMAT csv", told)
 
     def test_arrays_in_json(self) -> None:
         for place in ("db", self.server()):

@@ -44,6 +44,21 @@ class ParquetFiles(ImportTest):
         self.assertIn('a.parquet: column "n" is smallint in this file, and becomes bigint', done.stderr)
         self.assertIn("in Parquet format, not CSV", self.shell("db", "-c", "select * from read_csv('a.parquet')", status=3).stderr)
 
+    def test_headings_that_differ_in_case(self) -> None:
+        self.write("a.parquet", parquet_of({"a": [1], "A": [2]}))
+        self.write("b.parquet", parquet_of({"A": [20], "a": [10]}))
+        self.assertEqual(self.shell(":memory:", "-Atc", "select a, a_2 from read_parquet('*.parquet')").stdout, "1|2\n10|20\n")
+
+    def test_columns_without_values_take_the_type_of_the_others(self) -> None:
+        self.write("null.parquet", parquet_of({"v": [None], "day": arrow.array([None], "float64"), "list": [[]]}))
+        self.write("i.parquet", parquet_of({"v": [3, 4], "day": [datetime.date(2024, 1, 31), None], "list": [[1], None]}))
+        self.write("zero.parquet", b"")
+        for files in ("array['null.parquet', 'i.parquet']", "'*.parquet'"):
+            query = f"select sum(v), max(day) + 1, sum(list[1]) from read_parquet({files})"
+            self.assertEqual(self.shell(":memory:", "-Atc", query).stdout, "7|2024-02-01|1\n")
+        done = self.shell("null.parquet", self.write("n.csv", "id,v\n1,5\n"), "--table", "t", "-qAtc", "select sum(v) from t")
+        self.assertEqual(done.stdout, "5\n")
+
     def test_notes_that_appear_late_are_shown_once(self) -> None:
         self.write("t.parquet", parquet_of({"at": arrow.array([0] * 20_000 + [1], "timestamp[ns]")}, row_group_size=5000))
         self.assertEqual(self.shell("db", "t.parquet", "-q").stderr.count("has nanoseconds"), 1)

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import gzip
+import os
+import resource
+import subprocess
 import unittest
 
-from programs import ShellTest
+from programs import BUILD, ShellTest
+from sample_files import database, zipped
 
 # The values of the column in each file, its type, its values in the table, and words of a note.
 COLUMNS = [
@@ -23,6 +28,20 @@ COLUMNS = [
     (("n/a", "7", ""), "bigint", "|7|", "is read as NULL"),
     (("NA", "DE"), "text", "NA|DE", ""),
     (("no", "yes"), "boolean", "f|t", ""),
+]
+
+# The files, and the table as CSV.
+HEADINGS = [
+    (("Price (€),Price ($)\n1,2\n", "Price ($),Price (€)\n20,10\n"), "price,price_2\n1,2\n10,20\n"),
+    (("Price (€),Price ($)\n1,2\n", "price $,PRICE (€)\n20,10\n"), "price,price_2\n1,2\n10,20\n"),
+    (("id,Price (€)\n1,2\n", "id,Price ($)\n3,4\n"), "id,price,price_2\n1,2,\n3,,4\n"),
+    (("id,Price\n1,2\n", "Price ($),Price (€)\n3,4\n"), "id,price,price_2,price_3\n1,2,,\n,,3,4\n"),
+    (("id,% change,change\n1,2,3\n", "id,change\n4,5\n"), "id,change,change_2\n1,2,3\n4,,5\n"),
+    (("id,change\n4,5\n", "id,% change,change\n1,2,3\n"), "id,change,change_2\n4,5,\n1,3,2\n"),
+    (("id,a\n1,2\n", "id,A\n3,4\n", "A,a\n5,6\n"), "id,a,a_2\n1,2,\n3,,4\n,6,5\n"),
+    (("%,#,id\n1,2,3\n", "#,%,id\n20,10,30\n"), "column1,column2,id\n1,2,3\n10,20,30\n"),
+    (("x,x\n1,2\n", "x,x\n3,4\n", "x_2,x\n6,5\n"), "x,x_2\n1,2\n3,4\n5,6\n"),
+    ((f"id,{'q' * 60}1\n1,2\n", f"id,{'q' * 60}2\n3,4\n"), f"id,{'q' * 54},{'q' * 54}_2\n1,2,\n3,,4\n"),
 ]
 
 
@@ -51,8 +70,85 @@ class SeveralFiles(ShellTest):
         names = self.files("id,first_name\n1,Ada\n", "zip,FirstName,ID\n10115,Bo,2\n", "3,Cy\n")
         done = self.shell(*names, "text=zip", "--table", "t", "-q", "--csv", "-c", "select *, pg_typeof(zip) from t order by id")
         self.assertEqual(done.stdout, "id,first_name,zip,pg_typeof\n1,Ada,,text\n2,Bo,10115,text\n3,Cy,,text\n")
-        self.assertIn('a.csv: column "zip" is not in this file', done.stderr)
+        self.assertIn('a.csv, c.csv: column "zip" is not in this file', done.stderr)
         self.assertIn('b.csv: the heading "FirstName" joins the column "first_name"', done.stderr)
+
+    def test_similar_headings_stay_apart(self) -> None:
+        for contents, table in HEADINGS:
+            with self.subTest(contents):
+                self.assertEqual(self.shell(*self.files(*contents), "header=yes", "--table", "t", "-q", "--csv", "-c", "table t").stdout, table)
+        self.shell("db", "-c", "create table t (price int, price_2 int)")
+        self.assertEqual(self.shell("db", *self.files(*HEADINGS[0][0]), "--table", "t", "-qAtc", "table t").stdout, "1|2\n10|20\n")
+
+    def test_empty_files_are_skipped(self) -> None:
+        names = self.files("", "id,v\n1,2\n", "\n")
+        self.write("all.zip", zipped({"a.csv": "", "b.csv": "id,v\n1,2\n"}))
+        for arguments in (names, [*names, "--table", "b"], ["all.zip"], ["all.zip", "--table", "b"]):
+            done = self.shell(*arguments, "-qAtc", "select id + v from b")
+            self.assertEqual((done.stdout, done.stderr.count("NOTE"), done.stderr.count("skipped")), ("3\n", 1, 1), done.stderr)
+        self.assertEqual(self.shell("db", "-Atc", "create table t as select * from read_csv('*.csv')", "table t", "-q").stdout, "1|2\n")
+        self.assertEqual(self.shell("db", *names, "--table", "t", "-qAtc", "select sum(v) from t").stdout, "4\n")
+        self.assertIn("a.csv: the file is empty", self.shell(*names[::2], "--table", "t", status=3).stderr)
+
+    def test_a_note_is_told_once(self) -> None:
+        for n in range(5):
+            self.write(f"{n}.csv", "id,v\n1,NA\n2,3\n")
+        self.assertEqual(self.shell("*.csv", "--table", "t", "-q").stderr,
+                         'NOTE:  0.csv, 1.csv, 2.csv and 2 more: column "v": "NA" in line 2 is read as NULL\n')
+
+    def test_many_small_files_need_little_memory_and_few_descriptors(self) -> None:
+        if not os.path.exists("/proc/self/status"):
+            self.skipTest("the system does not report private memory")
+        rows = f"{'x' * 1000},1\n" * 200
+        for n in range(400):
+            self.write(f"{n}.csv.gz", gzip.compress(f"t,n\n{rows}last,{n}\n".encode(), 1))
+        query = "select sum(n) from read_csv('*.csv.gz') where t = 'last'"
+        # A pipe that nobody reads holds the shell in the middle of the query.
+        with subprocess.Popen([BUILD / "phantomsql", ":memory:", "-Atc", query.replace("sum(n)", "t, repeat('x', 5000)")],
+                              cwd=self.folder, env=self.environment, stdout=subprocess.PIPE) as running:
+            assert running.stdout is not None
+            running.stdout.read(1)
+            with open(f"/proc/{running.pid}/status", encoding="utf-8") as status:
+                private_kb = next(int(line.split()[1]) for line in status if line.startswith("RssAnon"))
+            running.communicate()
+        self.assertLess(private_kb, 50_000)  # The files have 80 MB.
+        limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+        self.addCleanup(resource.setrlimit, resource.RLIMIT_NOFILE, limits)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (100, limits[1]))
+        self.assertEqual(self.shell(":memory:", "-Atc", query).stdout, f"{sum(range(400))}\n")
+
+    def test_text_beside_a_typed_file(self) -> None:
+        for declared, stored, written, loaded in [
+                ("text", "'x'", ["$5", "NA", '"$1,200.50"'], "text|x text|$5 text|NA text|$1,200.50"),
+                ("text", "'x'", ["yes"], "text|x text|yes"),
+                ("text", "'x'", ["01/02/2024"], "text|x text|01/02/2024"),
+                ("text", "'x'", ["NA"], "text|x text|NA"),
+                ("int", "7", ["yes"], "text|7 text|yes"),
+                ("int", "7", ["$5"], "text|7 text|$5"),
+                ("int", "7", ["NA", ""], "bigint|7 bigint| bigint|"),
+                ("int", "7", [], "bigint|7"),
+                ("bool", "1", ["no"], "boolean|t boolean|f"),
+                ("json", "'[1]'", ["NA"], "json|[1] json|"),
+                ("blob", "x'00'", ["a\\b"], "bytea|\\x00 bytea|\\x615c62"),
+                ("", "null", ["$5"], "bigint| bigint|5")]:
+            with self.subTest((declared, written)):
+                self.write("a.db", database(f"create table t (n int, v {declared}); insert into t values (0, {stored})"))
+                self.write("b.csv", "n,v\n" + "".join(f"{n},{value}\n" for n, value in enumerate(written, 1)))
+                for names in (("a.db", "b.csv"), ("b.csv", "a.db")):
+                    done = self.shell(*names, "header=yes", "--table", "t", "-qAtc", "select pg_typeof(v), v from t order by n")
+                    self.assertEqual(done.stdout.split(), loaded.split(), done.stderr)
+
+    def test_local_times_are_in_the_zone_of_the_session(self) -> None:
+        for name, value in (("local", "2024-01-01 10:00:00"), ("zoned", "2024-01-01 10:00:00Z")):
+            self.write(f"{name}.csv", f"n,v\n1,{value}\n")
+            self.write(f"{name}.db", database(f"create table t (n real, v datetime); insert into t values (1, '{value}')"))
+        for local in ("local.csv", "local.db"):
+            for zoned in ("zoned.csv", "zoned.db"):
+                pattern = f"{local}_{zoned}.zip"
+                self.write(pattern, zipped({name: (self.folder / name).read_bytes() for name in (local, zoned)}))
+                done = self.shell(":memory:", "-qAt", given=f"set timezone = 'Asia/Tokyo';\n\\import {pattern} t\nselect v from t order by v;")
+                self.assertEqual(done.stdout, "2024-01-01 10:00:00+09\n2024-01-01 19:00:00+09\n", pattern)
+                self.assertIn("session's time zone", done.stderr)
 
     def test_nested_json_in_one_file(self) -> None:
         names = self.files('{"v": "x"}', '{"v": [1]}', ending="jsonl")

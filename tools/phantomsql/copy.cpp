@@ -136,6 +136,15 @@ void copy_to_file(shell& sh, copy_arguments const& copy) {
     file.close();
 }
 
+/// The commas and quotes of JSON make the server take it for CSV.
+bool is_failure_on_json(report const& failure, std::string const& file) {
+    if (!failure.code.starts_with("22")) return false;
+    std::optional<output_format> const named = find_format(file_ending(file));
+    if (named == output_format::json || named == output_format::jsonl) return true;
+    return failure.hint.find("(FORMAT csv") != std::string::npos &&
+           failure.context.find(": \"{\"") != std::string::npos;
+}
+
 void copy_from_file(shell& sh, copy_arguments const& copy) {
     if (find_binary_format(file_ending(copy.file)) || !format_in_options(copy.options).empty())
         throw command_error("COPY cannot read this format; use \\import FILE TABLE");
@@ -149,7 +158,13 @@ void copy_from_file(shell& sh, copy_arguments const& copy) {
     // PostgreSQL does not know the mark. Where an encoding is named, the server has to tell.
     if (lowered(copy.options).find("encoding") == std::string::npos && unicode_buffer::is_needed(*to.copy_from))
         to.copy_from = &unicode.emplace(*to.copy_from);
-    sh.connection().run(copy.statement(), to);
+    try {
+        sh.connection().run(copy.statement(), to);
+    } catch (report& failure) {
+        if (is_failure_on_json(failure, copy.file))
+            failure.hint = "COPY does not read the keys of JSON as columns; \\import FILE TABLE does.";
+        throw;
+    }
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "file_endings.hpp"
 
 #include "printer.hpp"
+#include "protected_files.hpp"
 #include "words.hpp"
 
 #include <string_view>
@@ -57,6 +58,7 @@ void require_fitting_name(std::string const& name, std::optional<binary_format> 
         if (format.endings.find(" " + ending + " ") != std::string_view::npos)
             throw command_error(refusal + format.files + " are not supported; " + format.advice);
     }
+    require_replaceable(name);
     std::optional<binary_format> const promised = find_binary_format(ending);
     if (promised && !contents) throw command_error(refusal + "only the rows of a query can go into this format");
     if (!contents) return;

@@ -20,7 +20,8 @@ std::string file_ending(std::string const& name);
 /// Returns the format with this name or ending.
 std::optional<binary_format> find_binary_format(std::string const& name);
 
-/// Throws `command_error` if the name promises another format than the one that the file would have.
+/// Throws `command_error` if the name promises another format than the one that the file would have, or if
+/// it names a file that must not be overwritten (protected_files.hpp).
 /// `contents` is empty for text.
 void require_fitting_name(std::string const& name, std::optional<binary_format> contents);
 

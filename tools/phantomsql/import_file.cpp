@@ -1,13 +1,16 @@
 // Files become tables. <phantomdb/sql/import/file_import.hpp> reads them; this shows, asks and loads.
 
 #include "commands.hpp"
+#include "import_notes.hpp"
 #include "progress_line.hpp"
+#include "protected_files.hpp"
 #include "queries.hpp"
 #include "report_text.hpp"
 #include "result_output.hpp"
 
 #include <phantomdb/formats/path_patterns.hpp>
 #include <phantomdb/sql/import/import_sources.hpp>
+#include <phantomdb/sql/import/table_contents.hpp>
 #include <phantomdb/sql/import/target_columns.hpp>
 
 #include <algorithm>
@@ -111,6 +114,7 @@ std::vector<sql::import_source> open_sources(import_request const& request, sql:
                                    : phantomdb::formats::matching_files(pattern, [] { stop_import_if_interrupted(); });
         if (paths.empty()) throw command_error("cannot read '" + pattern + "': No such file or directory");
         for (std::string const& path : paths) {
+            protect_input(path);
             for (auto& source :
                  path == "-" ? sql::open_import_stdin(options, control) : sql::open_import_file(path, options, control))
                 sources.push_back(std::move(source));
@@ -136,7 +140,19 @@ table_import read_files(shell& sh, import_request const& request, std::vector<sq
     return {table, existing.empty(), false, paths, sql::file_import::for_one_table(sources, existing, control)};
 }
 
-std::vector<table_import> plan_tables(shell& sh, import_request const& request) {
+/// Removes the empty files, which cannot become tables of their own, unless there are no others.
+void skip_empty_files(std::vector<sql::import_source>& sources, import_notes& notes) {
+    auto const is_empty = [](sql::import_source const& source) { return source.contents->is_empty(); };
+    if (std::ranges::all_of(sources, is_empty)) return;
+    for (sql::import_source const& source : sources) {
+        if (!is_empty(source)) continue;
+        notes.add(source.name, source.contents->notes);
+        notes.add(source.name, std::vector<std::string>{sql::importing::empty_file_note});
+    }
+    std::erase_if(sources, is_empty);
+}
+
+std::vector<table_import> plan_tables(shell& sh, import_request const& request, import_notes& notes) {
     progress_line progress(sh.quiet);
     sql::import_control control;
     control.progress = [&](sql::import_progress const& state) {
@@ -144,26 +160,26 @@ std::vector<table_import> plan_tables(shell& sh, import_request const& request) 
         progress.show(state.step, state.file, state.share);
     };
     control.needs_first_rows = sh.input.is_interactive;
-    auto const sources = open_sources(request, control);
+    auto sources = open_sources(request, control);
+    bool const has_company = sources.size() > 1;
     std::vector<table_import> plans;
     if (request.table.empty()) {
+        skip_empty_files(sources, notes);
         sql::require_distinct_table_names(sources);
         for (sql::import_source const& source : sources) plans.push_back(read_files(sh, request, {source}, control));
     } else {
         plans.push_back(read_files(sh, request, sources, control));
     }
-    for (table_import& plan : plans) plan.has_company = sources.size() > 1;
+    for (table_import& plan : plans) plan.has_company = has_company;
     return plans;
 }
 
-void tell_notes(shell& sh, table_import const& plan, std::size_t file, std::size_t first) {
-    std::string const subject = plan.has_company ? plan.paths[file] + ": " : "";
-    for (std::string const& note : std::span(plan.files[file].layout().notes).subspan(first))
-        sh.tell({"NOTE", {}, subject + note, {}, {}, {}});
+void add_notes(import_notes& notes, table_import const& plan, std::size_t file, std::size_t first) {
+    notes.add(plan.has_company ? plan.paths[file] : "", std::span(plan.files[file].layout().notes).subspan(first));
 }
 
 /// Returns the number of rows.
-std::size_t show_plan(shell& sh, import_request const& request, table_import const& plan) {
+std::size_t show_plan(shell& sh, import_request const& request, table_import const& plan, import_notes& notes) {
     std::size_t rows = 0;
     for (std::size_t n = 0; n < plan.files.size(); ++n) {
         sql::import_layout const& layout = plan.files[n].layout();
@@ -173,18 +189,19 @@ std::size_t show_plan(shell& sh, import_request const& request, table_import con
             std::cout << "\n" << (plan.is_new && n == 0 ? plan.files[n].create_table(plan.table) + ";\n\n" : "");
             show_first_rows(layout);
         }
-        tell_notes(sh, plan, n, 0);
+        add_notes(notes, plan, n, 0);
     }
     if (request.table.empty() && plan.table.starts_with('"') &&
         sql::import_name_needs_quotes(plan.table.substr(1, plan.table.size() - 2)))
-        sh.tell({"NOTE", {}, "table " + plan.table + " needs its double quotes in SQL", {}, {}, {}});
+        notes.add({}, std::vector{"table " + plan.table + " needs its double quotes in SQL"});
     return rows;
 }
 
 /// Shows all tables, and returns false if the user declines them.
-bool show_and_ask(shell& sh, import_request const& request, std::span<table_import const> plans) {
+bool show_and_ask(shell& sh, import_request const& request, std::span<table_import const> plans, import_notes& notes) {
     std::size_t rows = 0;
-    for (table_import const& plan : plans) rows += show_plan(sh, request, plan);
+    for (table_import const& plan : plans) rows += show_plan(sh, request, plan, notes);
+    notes.tell(sh);
     if (!sh.input.is_interactive || !request.asks) return true;
     std::string const destination = plans.size() == 1 ? plans[0].table : std::to_string(plans.size()) + " tables";
     std::string answer;
@@ -198,7 +215,7 @@ bool show_and_ask(shell& sh, import_request const& request, std::span<table_impo
 }
 
 /// Returns the number of rows that arrived.
-std::size_t load_table(shell& sh, table_import& plan, progress_line& progress) {
+std::size_t load_table(shell& sh, table_import& plan, progress_line& progress, import_notes& notes) {
     if (plan.is_new) query(sh.connection(), plan.files[0].create_table(plan.table), {});
     std::size_t rows = 0;
     for (std::size_t n = 0; n < plan.files.size(); ++n) {
@@ -211,23 +228,24 @@ std::size_t load_table(shell& sh, table_import& plan, progress_line& progress) {
             throw;
         }
         rows += std::stoull(feed.count);
-        if (plan.files[n].layout().notes.size() > told_notes) progress.clear();
-        tell_notes(sh, plan, n, told_notes);
+        add_notes(notes, plan, n, told_notes);
     }
     return rows;
 }
 
 void import_files(shell& sh, import_request const& request) {
-    std::vector<table_import> plans = plan_tables(sh, request);
+    import_notes notes;
+    std::vector<table_import> plans = plan_tables(sh, request, notes);
     // The question comes before the transaction, so that no lock is held while the user reads.
-    if (!show_and_ask(sh, request, plans)) return;
+    if (!show_and_ask(sh, request, plans, notes)) return;
     std::vector<std::string> counts;
     {
         progress_line progress(sh.quiet);
         all_or_nothing(sh.connection(), [&] {
-            for (table_import& plan : plans) counts.push_back(std::to_string(load_table(sh, plan, progress)));
+            for (table_import& plan : plans) counts.push_back(std::to_string(load_table(sh, plan, progress, notes)));
         });
     }
+    notes.tell(sh);
     sh.set_variable("ROW_COUNT", counts.back());
     for (std::size_t n = 0; n < plans.size() && !sh.quiet; ++n)
         std::cerr << sh.input.source << "Loaded " << counted_rows(counts[n]) << " into " << plans[n].table << ".\n";

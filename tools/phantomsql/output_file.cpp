@@ -1,5 +1,6 @@
 #include "output_file.hpp"
 
+#include "protected_files.hpp"
 #include "words.hpp"
 
 #include <fcntl.h>
@@ -90,10 +91,24 @@ void output_file::drain(bool is_last) {
     pending_.clear();
 }
 
+void output_file::publish() {
+    if (!staged_ || staged_->is_published() || !failure_.empty()) return;
+    try {
+        // The file may have become an input since it was opened.
+        require_replaceable(name_);
+    } catch (command_error const& refusal) {
+        failure_ = refusal.what();
+    }
+    record_failure_of([&] {
+        staged_->publish();
+        record_output(name_);
+    });
+}
+
 void output_file::checkpoint() {
     if (size_ == checkpoint_size_) return;
     drain(false);
-    if (staged_ && is_plain_text_) record_failure_of([&] { staged_->publish(); });
+    if (is_plain_text_) publish();
     if (failure_.empty()) checkpoint_size_ = size_;
     else roll_back();
 }
@@ -127,7 +142,7 @@ bool output_file::release() {
 
 void output_file::close() {
     drain(true);
-    if (staged_) record_failure_of([&] { staged_->publish(); });
+    publish();
     bool const has_succeeded = release();
     if (!failure_.empty()) throw command_error(failure_);
     if (!has_succeeded)

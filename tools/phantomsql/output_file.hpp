@@ -49,6 +49,7 @@ private:
     template <class Work>
     void record_failure_of(Work const& work);
     void drain(bool is_last);
+    void publish();
     /// Returns false if the command failed.
     bool release();
 

@@ -5,6 +5,7 @@
 #include "commands.hpp"
 #include "confirmation.hpp"
 #include "hints.hpp"
+#include "protected_files.hpp"
 #include "report_text.hpp"
 #include "result_output.hpp"
 #include "unicode_buffer.hpp"
@@ -217,6 +218,7 @@ bool shell::run_stream(std::istream& in, std::string const& name, std::istream& 
 }
 
 bool shell::run_file(std::string const& path) {
+    if (!input.is_interactive) protect_input(path);
     if (path == "-") return run_script(std::cin, {});
     std::ifstream in;
     if (!open_file(in, path)) {

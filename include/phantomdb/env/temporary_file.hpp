@@ -6,6 +6,7 @@
 #include <phantomdb/env/posix.hpp>
 
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include <cstddef>
 #include <cstdlib>
@@ -64,11 +65,16 @@ public:
         size_ += bytes.size();
     }
 
-    /// The file must not be empty. The mapping may outlive this object.
-    file_mapping map() const {
-        void* const address = ::mmap(nullptr, size_, PROT_READ, MAP_SHARED, descriptor_, 0);
+    std::size_t size() const { return size_; }
+    /// A forked process shares the file with its parent, so only the creator may append.
+    bool is_of_this_process() const { return creator_ == ::getpid(); }
+
+    /// Maps the first `size` bytes, which must be at least one. Those past the file's end may be read once they have
+    /// been appended. The mapping may outlive this object.
+    file_mapping map(std::size_t size) const {
+        void* const address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, descriptor_, 0);
         if (address == MAP_FAILED) throw_system_error("map file", path_);
-        return {address, size_};
+        return {address, size};
     }
 
 private:
@@ -79,6 +85,7 @@ private:
     std::string path_;
     posix_file file_;  ///< It owns the descriptor.
     std::size_t size_ = 0;
+    pid_t creator_ = ::getpid();
 };
 
 }  // namespace phantomdb::env

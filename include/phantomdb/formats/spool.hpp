@@ -4,14 +4,16 @@
 #include <phantomdb/env/temporary_file.hpp>
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 namespace phantomdb::formats {
 
-/// Up to 256 KB stay in memory, and more go to a temporary file that is mapped. If no such file can be created, as on a
-/// read-only system, everything stays in memory. One thread at a time may use a spool.
+/// More than 256 KB go to a temporary file that is mapped. Smaller spools stay in memory until those of the process have
+/// 8 MB together, and further ones share temporary files. If no such file can be created, as on a read-only system,
+/// everything stays in memory. One thread at a time may use a spool.
 class spool {
 public:
     /// Throws `disk_full` or `io_error`. Small pieces are buffered.
@@ -29,17 +31,9 @@ public:
 
     std::size_t size() const { return size_; }
 
-    /// Returns all bytes, which are valid until the spool is moved or destroyed. Nothing may be appended afterwards.
+    /// Returns all bytes, which are valid until the spool is destroyed. Nothing may be appended afterwards.
     /// No zero byte follows them, and reading past their end may fault.
-    std::string_view finish() {
-        if (file_) {
-            file_->append(buffer_);
-            std::string().swap(buffer_);
-            mapping_ = file_->map();
-            file_.reset();
-        }
-        return buffer_.empty() ? mapping_.bytes() : buffer_;
-    }
+    std::string_view finish();
 
 private:
     static constexpr std::size_t buffer_bytes = std::size_t{256} << 10;
@@ -54,7 +48,8 @@ private:
     std::size_t size_ = 0;
     bool has_tried_file_ = false;
     std::optional<env::temporary_file> file_;
-    env::file_mapping mapping_;
+    std::shared_ptr<void const> owner_;  ///< It holds the finished bytes.
+    std::string_view finished_;
 };
 
 }  // namespace phantomdb::formats

@@ -59,6 +59,15 @@ inline std::vector<formats::zip_member> choose_members(formats::zip_archive cons
     if (pattern.empty() && !others.empty())
         notes.push_back("these members of the archive are not imported: " + formats::quoted_list(others) +
                         "; member=NAME reads one");
+    std::vector<std::string> empty_members;
+    for (formats::zip_member const& member : chosen) {
+        if (member.size == 0) empty_members.push_back(member.name);
+    }
+    if (!empty_members.empty() && empty_members.size() < chosen.size()) {
+        notes.push_back("these members of the archive are empty, so they are skipped: " +
+                        formats::quoted_list(empty_members));
+        std::erase_if(chosen, [](formats::zip_member const& member) { return member.size == 0; });
+    }
     for (formats::zip_member const& member : chosen) {
         if (auto const* const wal = archive.find(member.name + "-wal"); wal != nullptr && wal->size > 0)
             refuse_file("the archive has an SQLite database with rows in its WAL, " + cited(wal->name),

@@ -65,8 +65,15 @@ void column_profile::keep_as(std::string type_name) {
     live_ = 0;
 }
 
-void column_profile::decide_without_values(std::string const& type_name, note_list& notes) {
-    if (type_name == "text" || type_name == "jsonb") keep_as(type_name);
+void column_profile::keep_as_bytes() {
+    keep_as("bytea");
+    choice_.reset();
+    keeps_all_texts_ = false;
+    is_bytes_ = true;
+}
+
+void column_profile::decide_without_values(std::string const& type_name, bool keeps_marks, note_list& notes) {
+    if (keeps_marks) keep_as(type_name);
     type_ = type_name;
     decide({}, ',', notes);
 }

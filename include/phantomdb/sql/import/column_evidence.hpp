@@ -3,7 +3,6 @@
 
 #include <phantomdb/sql/import/value_forms.hpp>
 
-#include <cstddef>
 #include <string_view>
 
 namespace phantomdb::sql::importing {
@@ -14,31 +13,33 @@ public:
     /// `value` is a reading of `text`.
     void add(std::string_view text, plain_value const& value);
     /// Adds the evidence of the same column in another file.
-    void merge(column_evidence const& other);
+    void merge(column_evidence const& other) { features_ |= other.features_; }
 
     /// `NO` alone may be Norway, and `f` alone may be a gender.
     bool shows_truth_values(std::string_view column_name) const;
     /// Returns whether `2-` and `(2)` are negative amounts. Otherwise they may be grades or footnotes.
     bool shows_amounts() const;
-    /// Returns whether all values are grouped like `912 345 678` and have the same length, as telephone numbers do.
-    bool shows_grouped_codes() const { return code_digits_ > 0 && !has(other_than_codes); }
+    /// Returns whether all values are three groups of three digits, as telephone numbers like `912 345 678` are.
+    bool shows_grouped_codes() const { return has(grouped_code) && !has(other_than_codes); }
 
 private:
     enum feature : unsigned {
         truth_word = 1,
         letter_t = 2,
         letter_f = 4,
-        amount_form = 8,        ///< A number has a unit, a fraction or groups of digits.
-        large_accounting = 16,  ///< A number like `(20)` has several digits, and is not a year.
-        without_accounting = 32,
-        other_than_codes = 64,
+        amount_form = 8,  ///< A number has a unit, a fraction or groups of digits, or is large and like `(500)`.
+        one_digit_accounting = 16,
+        two_digit_accounting = 32,
+        year_accounting = 64,  ///< `1990-` may be an open range, and `(1990)` a citation.
+        without_accounting = 128,
+        large_without_accounting = 256,
+        grouped_code = 512,
+        other_than_codes = 1024,
     };
 
     bool has(unsigned features) const { return (features_ & features) == features; }
-    void add_code(std::size_t digits);
 
     unsigned features_ = 0;
-    std::size_t code_digits_ = 0;
 };
 
 /// These take the name of a column, in lower case.

@@ -14,28 +14,17 @@ void column_evidence::add(std::string_view text, plain_value const& value) {
     if (value.type == form_type::boolean || value.type >= form_type::date) return;
     bool const is_bare = value.unit.empty() && value.type == form_type::bigint;
     if (!is_bare || value.group_mark != '\0') features_ |= amount_form;
-    if (value.has_accounting_sign) {
-        std::string_view const digits = std::string_view(value.text).substr(1);
-        bool const is_year = digits.size() == 4 && digits > "1800" && digits < "2100";
-        if (digits.size() > 1 && !is_year) features_ |= large_accounting;
-    } else {
-        features_ |= without_accounting;
-    }
-    constexpr std::size_t least_code_digits = 8;
-    if (is_bare && (value.group_mark == ' ' || value.group_mark == '.') && value.text[0] != '-' &&
-        value.text.size() >= least_code_digits)
-        add_code(value.text.size());
-    else features_ |= other_than_codes;
-}
-
-void column_evidence::add_code(std::size_t digits) {
-    if (code_digits_ != 0 && code_digits_ != digits) features_ |= other_than_codes;
-    code_digits_ = digits;
-}
-
-void column_evidence::merge(column_evidence const& other) {
-    features_ |= other.features_;
-    if (other.code_digits_ != 0) add_code(other.code_digits_);
+    std::string_view digits = value.text;
+    bool const is_negative = take_prefix(digits, "-");
+    if (!value.has_accounting_sign)
+        features_ |= without_accounting | (digits.size() > 2 ? large_without_accounting : 0U);
+    else if (digits.size() == 4 && digits > "1800" && digits < "2100") features_ |= year_accounting;
+    else
+        features_ |= digits.size() > 2 ? amount_form : digits.size() == 2 ? two_digit_accounting : one_digit_accounting;
+    constexpr std::size_t code_digits = 9;
+    bool const is_code =
+        is_bare && (value.group_mark == ' ' || value.group_mark == '.') && !is_negative && digits.size() == code_digits;
+    features_ |= is_code ? grouped_code : other_than_codes;
 }
 
 bool column_evidence::shows_truth_values(std::string_view column_name) const {
@@ -43,7 +32,11 @@ bool column_evidence::shows_truth_values(std::string_view column_name) const {
     return (has(letter_t) || has(letter_f)) && (column_name.starts_with("is_") || column_name.starts_with("has_"));
 }
 
-bool column_evidence::shows_amounts() const { return has(amount_form) || has(large_accounting | without_accounting); }
+bool column_evidence::shows_amounts() const {
+    if (has(amount_form) || (has(large_without_accounting) && !has(year_accounting))) return true;
+    // Footnotes are counted from 1.
+    return has(two_digit_accounting) && (has(without_accounting) || !has(one_digit_accounting));
+}
 
 bool suggests_amounts(std::string_view name) {
     std::string const words = "_" + std::string(name) + "_";

@@ -9,14 +9,17 @@
 
 namespace phantomdb::sql::importing {
 
-/// Returns a column with a unique name and no type for each heading.
-std::vector<import_column> new_columns(std::vector<std::string> const& headings, note_list& notes);
+/// Returns the signs of a heading that have a meaning, such as `%` and `€`. A name loses them.
+std::string signs_in(std::string_view heading);
+
+/// Returns whether a heading is too long for a name.
+inline bool is_cut_in_name(std::string const& heading) { return plain_name(heading + " x") == plain_name(heading); }
 
 /// Matches by heading, or by position in a file without any. A column that is not in the table keeps an empty type.
 void match_columns(std::vector<import_column>& columns, std::vector<import_column> const& existing, bool has_header);
 
-/// Gives the columns of a later file the names that they have in the earlier ones.
-void join_columns(std::vector<import_column>& columns, std::vector<import_column> earlier, bool has_header);
+/// Gives the columns of a file without a header the names of the columns of earlier files.
+void join_by_position(std::vector<import_column>& columns, std::vector<import_column> const& earlier);
 
 /// Applies one name of `import_options::text`. Returns whether the file has such a column.
 /// A `name_of_position` gives way to the names in `numbers`.

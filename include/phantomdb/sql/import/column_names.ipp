@@ -8,20 +8,12 @@
 
 namespace phantomdb::sql::importing {
 
-std::vector<import_column> new_columns(std::vector<std::string> const& headings, note_list& notes) {
-    std::set<std::string> taken{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"};
-    std::vector<import_column> columns;
-    for (std::string const& heading : headings) {
-        std::string stem = plain_name(heading);
-        if (stem.empty()) stem = "column" + std::to_string(columns.size() + 1);
-        std::string name = stem;
-        for (int number = 2; !taken.insert(name).second; ++number) name = stem + "_" + std::to_string(number);
-        if (name != stem)
-            notes.push_back("the name " + cited(stem) + " is taken, so column " + std::to_string(columns.size() + 1) +
-                            " is called " + cited(name));
-        columns.push_back({name, heading, {}});
+std::string signs_in(std::string_view heading) {
+    std::string signs;
+    for (char const* const sign : {"%", "#", "$", "&", "+", "<", "=", ">", "@", "€", "£", "¥", "₹", "₽", "₩"}) {
+        if (heading.find(sign) != std::string_view::npos) signs += sign;
     }
-    return columns;
+    return signs;
 }
 
 void match_columns(std::vector<import_column>& columns, std::vector<import_column> const& existing, bool has_header) {
@@ -53,10 +45,12 @@ void match_columns(std::vector<import_column>& columns, std::vector<import_colum
     match([&](std::size_t c, std::size_t e) { return !in_file[c].empty() && in_file[c] == in_table[e]; });
 }
 
-void join_columns(std::vector<import_column>& columns, std::vector<import_column> earlier, bool has_header) {
-    for (import_column& column : earlier) column.type = "text";  // `match_columns` marks its matches by their type.
-    match_columns(columns, earlier, has_header);
-    for (import_column& column : columns) column.type.clear();
+void join_by_position(std::vector<import_column>& columns, std::vector<import_column> const& earlier) {
+    std::set<std::string> names;
+    for (std::size_t c = 0; c < columns.size(); ++c) {
+        if (c < earlier.size()) columns[c].name = earlier[c].name;
+        while (!names.insert(columns[c].name).second) columns[c].name += "_2";
+    }
 }
 
 bool keep_as_text(std::vector<import_column>& columns, std::string const& name,
@@ -81,10 +75,8 @@ void explain_name(import_column const& column, note_list& notes) {
     std::string const change = "the heading " + cited(heading) + " becomes the column " + cited(column.name);
     std::string const rule = "names are in lower case, so ";
     auto const begins_word = [](char before, char c) { return before >= 'a' && before <= 'z' && c >= 'A' && c <= 'Z'; };
-    auto const has_sign = [&](char const* sign) { return heading.find(sign) != std::string::npos; };
-    bool const is_cut = heading.size() > column.name.size() && plain_name(heading + " x") == plain_name(heading);
-    if (heading.find_first_of("%#$&+<=>@") != std::string::npos || has_sign("€") || has_sign("£") || is_cut ||
-        (!heading.empty() && plain_name(heading).empty())) {
+    bool const is_cut = heading.size() > column.name.size() && is_cut_in_name(heading);
+    if (!signs_in(heading).empty() || is_cut || (!heading.empty() && plain_name(heading).empty())) {
         notes.push_back(change);
     } else if (std::ranges::adjacent_find(heading, begins_word) != heading.end() &&
                std::ranges::none_of(notes, [&](std::string const& note) { return note.starts_with(rule); })) {

@@ -60,17 +60,21 @@ public:
     std::string const& type() const { return type_; }
     std::string subject() const { return "column " + cited(name_); }
 
-    /// Takes over what the same column of another file shows: `no` is a truth value if that one has `yes`.
-    void learn_from(column_profile const& other) { evidence_.merge(other.evidence_); }
+    column_evidence const& evidence() const { return evidence_; }
+    /// Takes over what the same column of other files shows: `no` is a truth value if one of them has `yes`.
+    void learn(column_evidence const& others) { evidence_.merge(others); }
     /// Leaves the values as they are written. `type_name` is "text" or "jsonb".
     void keep_as(std::string type_name);
+    /// Makes the column `bytea`, with the bytes of each value as it is written. It may follow `decide`.
+    void keep_as_bytes();
 
     /// The reading that alone fits, if there is one: it speaks for the other columns of the file.
     std::optional<value_reading> proven() const;
     /// Gives the type. Throws 22P04 where two readings fit that give different values, and nothing in the file tells which is meant.
     std::string decide(std::set<value_reading> const& proven_in_file, char separator, note_list& notes);
     /// Replaces `decide` for a column without values, whose type comes from other files.
-    void decide_without_values(std::string const& type_name, note_list& notes);
+    /// Marks such as `n/a` become NULL unless `keeps_marks` is true.
+    void decide_without_values(std::string const& type_name, bool keeps_marks, note_list& notes);
 
     /// Returns the text for COPY, or nothing for NULL. The text is that of the field, or lies in `room`.
     std::optional<std::string_view> convert(file_field const& field, std::string& room) const {
@@ -138,6 +142,7 @@ private:
     sighting missing_, ambiguous_, strings_, day_numbers_, look_alikes_, codes_, non_finite_, accounting_, grouped_;
     bool has_nested_ = false, has_blank_ = false, has_other_than_day_numbers_ = false;
     bool order_is_given_, century_is_given_, expects_numbers_ = false, keeps_all_texts_ = false;
+    bool is_bytes_ = false;
 };
 
 }  // namespace phantomdb::sql::importing

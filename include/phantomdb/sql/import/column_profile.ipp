@@ -193,6 +193,11 @@ column_profile::verdict column_profile::try_readings(file_field const& field, st
 
 std::optional<std::string_view> column_profile::rewrite(file_field const& field, std::string& room) const {
     if (field.text == null_) return {};
+    if (is_bytes_) {
+        room.clear();
+        for (char const c : field.text) room.append(c == '\\' ? 2 : 1, c);
+        return room;
+    }
     if (!choice_) {
         if (field.json.empty() || !is_json_type()) return field.text;
         if (non_finite_.count == 0) return field.json;

@@ -92,7 +92,8 @@ std::vector<file_import> file_import::for_one_table(std::vector<import_source> c
             layout.notes.emplace_back(
                 "the primary key and NOT NULL are left out, because the table gets rows from several files");
         for (import_column const& column : joined.columns) {
-            if (existing.empty() && std::ranges::count(layout.columns, column.name, &import_column::name) == 0)
+            if (existing.empty() && !contents.is_empty() &&
+                std::ranges::count(layout.columns, column.name, &import_column::name) == 0)
                 layout.notes.push_back("column " + cited(column.name) +
                                        " is not in this file, so it is NULL in its rows");
         }

@@ -131,7 +131,7 @@ private:
     std::string inner_name(std::string const& part) const { return name_.empty() ? part : name_ + "/" + part; }
 
     void add_text(formats::input_file input, nesting const& place) {
-        require_format(import_format::csv);
+        if (input.size() > 0) require_format(import_format::csv);
         table_contents contents;
         contents.text = input.load(step("Reading"));
         contents.text_owner = std::move(input);

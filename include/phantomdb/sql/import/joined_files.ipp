@@ -1,18 +1,22 @@
-// 1. The text files are read together, because each can show how the others write their dates.
-// 2. The columns of the typed files are matched with those, or with the columns of the table if it exists.
-// 3. Each column of a new table gets a type that holds the values of all files.
+// 1. The headings of all files get their names, or are matched with the columns of the table if it exists.
+// 2. Each column of a new table gets a type that holds the values of the typed files.
+// 3. The text files are read together, because each can show how the others write their dates. They know the types of
+//    the typed files, so that a column that has to be text keeps its values as they are written.
+// 4. The typed files are fitted to the resulting types.
 #pragma once
 
 #include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/sql/import/column_names.hpp>
 #include <phantomdb/sql/import/joined_files.hpp>
+#include <phantomdb/sql/import/joined_headings.hpp>
 #include <phantomdb/sql/import/row_source.hpp>
 #include <phantomdb/sql/import/sheet_text.hpp>
 #include <phantomdb/sql/import/text_table.hpp>
-#include <phantomdb/sql/import/typed_table.hpp>
+#include <phantomdb/sql/import/typed_columns.hpp>
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -24,40 +28,43 @@ class file_joiner {
 public:
     file_joiner(std::vector<import_source> const& sources, std::vector<import_column> const& existing,
                 import_control const& control)
-        : sources_(sources), existing_(existing), control_(control), tables_(sources.size()), files_(sources.size()) {}
+        : sources_(sources),
+          existing_(existing),
+          control_(control),
+          headings_(sources.size()),
+          tables_(sources.size()) {}
 
     joined_files join() && {
-        read_texts();
-        if (std::ranges::any_of(tables_, [](auto const& table) { return !table; })) join_typed_files();
+        open_files();
+        std::vector<named_columns> names = join_headings(headings_, existing_.empty());
+        for (typed_source& typed : typed_)
+            naming_errors(typed.source->name, [&] { name_typed(typed, std::move(names[position_of(typed)])); });
+        read_texts(std::move(names));
+        for (typed_source& typed : typed_) naming_errors(typed.source->name, [&] { finish(typed); });
+        auto const model = std::ranges::find_if(tables_, [](auto const& table) { return table != nullptr; });
+        for (auto& table : tables_) {
+            if (!table) table = make_empty_table(**model, existing_.empty());
+        }
         joined_files result{std::move(tables_), {}};
-        std::set<std::string> names;
+        std::set<std::string> known;
         for (auto const& table : result.tables) {
             for (import_column const& column : table->layout().columns) {
-                if (names.insert(column.name).second) result.columns.push_back(column);
+                if (known.insert(column.name).second) result.columns.push_back(column);
             }
         }
         return result;
     }
 
 private:
-    void read_texts() {
-        std::vector<text_source> texts;
-        std::vector<std::size_t> positions;
-        for (std::size_t n = 0; n < sources_.size(); ++n) {
-            import_source const& source = sources_[n];
-            if (source.contents->open_reader) continue;
-            text_source text{source.name, source.contents->text, source.options};
-            text.progress = [this, &source](double share) { control_.progress({source.name, "Examining", share}); };
-            for (auto const& [field, note] : source.contents->text_fields) {
-                if (existing_.empty()) text.options.text.push_back(name_of_position(field));
-            }
-            texts.push_back(std::move(text));
-            positions.push_back(n);
-        }
-        if (texts.empty()) return;
+    std::size_t position_of(typed_source const& typed) const {
+        return static_cast<std::size_t>(typed.source - sources_.data());
+    }
+
+    /// Makes the errors of `work` count the rows of a sheet instead of the lines of its text.
+    template <class Work>
+    void counting_sheet_rows(Work const& work) const {
         try {
-            auto tables = read_text_files(texts, existing_);
-            for (std::size_t t = 0; t < tables.size(); ++t) tables_[positions[t]] = std::move(tables[t]);
+            work();
         } catch (error& failure) {
             auto const source = std::ranges::find_if(sources_, [&](import_source const& candidate) {
                 return candidate.name.empty() ? sources_.size() == 1
@@ -70,79 +77,61 @@ private:
         }
     }
 
-    void join_typed_files() {
+    void open_files() {
+        auto const is_empty = [](import_source const& source) { return source.contents->is_empty(); };
+        bool const skips_empty_files = !std::ranges::all_of(sources_, is_empty);
         for (std::size_t n = 0; n < sources_.size(); ++n) {
-            if (tables_[n] && existing_.empty()) describe_text(n);
+            if (sources_[n].contents->open_reader) naming_errors(sources_[n].name, [&] { open_typed(n); });
+            else if (!skips_empty_files || !is_empty(sources_[n])) add_text(n);
         }
-        for (std::size_t n = 0; n < sources_.size(); ++n) {
-            control_.progress({sources_[n].name, "Examining", -1});
-            if (!tables_[n]) naming_errors(sources_[n].name, [&] { describe_typed(n); });
-        }
-        for (std::size_t n = 0; n < sources_.size(); ++n) {
-            control_.progress({sources_[n].name, "Examining", -1});
-            naming_errors(sources_[n].name, [&] { finish(n); });
-        }
+        counting_sheet_rows([&] { text_files_.emplace(texts_, existing_); });
+        for (std::size_t t = 0; t < texts_.size(); ++t) headings_[text_positions_[t]] = text_files_.value().headings(t);
     }
 
-    void describe_text(std::size_t n) {
-        typed_file& file = files_[n];
-        file.layout = tables_[n]->layout();
-        auto const reader = tables_[n]->reader();
-        for (formats::file_column const& column : reader->columns()) file.types.push_back(column.type);
-        for (std::size_t c = 0; c < file.types.size(); ++c) add_column(file.layout.columns[c], file.types[c]);
-        text_names_.insert(sources_[n].options.text.begin(), sources_[n].options.text.end());
+    void add_text(std::size_t n) {
+        import_source const& source = sources_[n];
+        text_source text{source.name, source.contents->text, source.options};
+        text.progress = [this, &source](double share) { control_.progress({source.name, "Examining", share}); };
+        text.needs_first_rows = control_.needs_first_rows;
+        for (auto const& [field, note] : source.contents->text_fields) {
+            if (existing_.empty()) text.options.text.push_back(name_of_position(field));
+        }
+        texts_.push_back(std::move(text));
+        text_positions_.push_back(n);
     }
 
-    /// Returns whether the column is new.
-    bool add_column(import_column const& column, sql_type type) {
-        auto const [entry, is_new] = types_.emplace(column.name, type);
-        if (is_new) known_.push_back(column);
-        else entry->second = common_file_type(entry->second, type);
-        return is_new;
-    }
-
-    void describe_typed(std::size_t n) {
+    void open_typed(std::size_t n) {
+        control_.progress({sources_[n].name, "Examining", -1});
         table_contents const& contents = *sources_[n].contents;
         import_options const& options = sources_[n].options;
         if (contents.has_sibling_tables && sources_.size() > 1)
             refuse_file("the database has several tables, which cannot go into one",
                         "Choose one with tables=NAME, or name no table.");
-        typed_file& file = files_[n];
-        import_layout& layout = file.layout;
+        typed_file file;
         file.open_reader = contents.open_reader;
         auto const reader = file.open_reader();
-        std::vector<std::string> headings;
         for (formats::file_column const& column : reader->columns()) {
-            headings.push_back(column.name);
+            headings_[n].push_back(column.name);
             file.types.push_back(column.type);
         }
-        if (headings.empty()) refuse_file("the file has no columns", "");
-        if (headings.size() > most_file_columns) refuse_file("the file has more columns than a table can have", "");
-        layout.summary = contents.description;
-        layout.rows = reader->row_count();
-        layout.notes = reader->notes();
+        if (file.types.empty()) refuse_file("the file has no columns", "");
+        if (file.types.size() > most_file_columns) refuse_file("the file has more columns than a table can have", "");
+        file.layout.summary = contents.description;
+        file.layout.rows = reader->row_count();
+        file.layout.notes = reader->notes();
         if (options.skip || options.footer || options.header || options.null || options.dates || options.decimal)
-            layout.notes.emplace_back(
+            file.layout.notes.emplace_back(
                 "skip=, footer=, header=, null=, dates= and decimal= are ignored, because the file has its own types");
-        layout.columns = new_columns(headings, layout.notes);
-        if (existing_.empty()) add_new_columns(file, options);
-        else fit_existing_columns(file);
+        typed_.push_back({&sources_[n], std::move(file), {}});
     }
 
-    void add_new_columns(typed_file& file, import_options const& options) {
-        import_layout& layout = file.layout;
-        join_columns(layout.columns, known_, true);
-        for (std::string const& name : options.text) {
+    void name_typed(typed_source& typed, named_columns names) {
+        import_layout& layout = typed.file.layout;
+        layout.columns = std::move(names.columns);
+        layout.notes.insert(layout.notes.end(), names.notes.begin(), names.notes.end());
+        if (!existing_.empty()) return fit_existing_columns(typed.file);
+        for (std::string const& name : typed.source->options.text) {
             if (keep_as_text(layout.columns, name)) text_names_.insert(name);
-        }
-        for (std::size_t c = 0; c < file.types.size(); ++c) {
-            import_column const& column = layout.columns[c];
-            if (add_column(column, column.type.empty() ? file.types[c] : sql_type{type_id::text}))
-                explain_name(column, layout.notes);
-            else if (folded(std::ranges::find(known_, column.name, &import_column::name)->heading) !=
-                     folded(column.heading))
-                layout.notes.push_back("the heading " + cited(column.heading) + " joins the column " +
-                                       cited(column.name) + " of another file");
         }
     }
 
@@ -159,49 +148,67 @@ private:
         }
     }
 
-    /// Returns whether a type has changed.
-    bool widen_columns(typed_file& file) const {
-        bool is_widened = false;
-        for (std::size_t c = 0; c < file.types.size(); ++c) {
-            import_column& column = file.layout.columns[c];
-            sql_type const type = types_.at(column.name);
-            file.fits.push_back({type, false, {}});
-            bool const is_requested = column.type == "text" && type.id == type_id::text;
-            if (type.id != file.types[c].id && !is_requested) {
-                file.layout.notes.push_back("column " + cited(column.name) + " is " + format_type(file.types[c]) +
-                                            " in this file, and becomes " + format_type(type) + " to fit the others" +
-                                            (type.id == type_id::timestamptz ? "; its values are read as UTC" : ""));
-            }
-            is_widened = is_widened || type != file.types[c];
-            if (type != file.types[c] || column.type.empty()) column.type = format_type(type);
+    void read_texts(std::vector<named_columns> all_names) {
+        std::vector<named_columns> names;
+        std::set<std::string> text_columns;
+        for (std::size_t t = 0; t < texts_.size(); ++t) {
+            std::vector<import_column> columns = names.emplace_back(std::move(all_names[text_positions_[t]])).columns;
+            for (import_column const& column : columns) text_columns.insert(column.name);
+            // A name that only typed files have is no mistake.
+            std::erase_if(texts_[t].options.text, [&](std::string const& name) {
+                return text_names_.contains(name) && !keep_as_text(columns, name);
+            });
         }
-        return is_widened;
+        if (existing_.empty()) types_ = join_typed_columns(typed_, text_columns, control_);
+        counting_sheet_rows([&] {
+            auto tables = std::move(text_files_.value()).read(std::move(names), types_);
+            for (std::size_t t = 0; t < tables.size(); ++t) tables_[text_positions_[t]] = std::move(tables[t]);
+        });
+        for (text_source const& text : texts_) text_names_.insert(text.options.text.begin(), text.options.text.end());
     }
 
-    void finish(std::size_t n) {
-        typed_file& file = files_[n];
+    void widen_columns(typed_source& typed) const {
+        typed_file& file = typed.file;
+        for (std::size_t c = 0; c < file.types.size(); ++c) {
+            import_column& column = file.layout.columns[c];
+            sql_type const type = types_.at(column.name).type;
+            file.fits.push_back({type, false, {}});
+            bool const is_requested = column.type == "text" && type.id == type_id::text;
+            if (type.id != file.types[c].id && !is_requested && !typed.without_values.contains(c)) {
+                std::string note = "column " + cited(column.name) + " is " + format_type(file.types[c]) +
+                                   " in this file, and becomes " + format_type(type) + " to fit the others";
+                if (needs_time_zone(file.types[c], type))
+                    note.append("; its times are local: ").append(assumed_time_zone);
+                file.layout.notes.push_back(std::move(note));
+            }
+            column.type = format_type(type);
+        }
+    }
+
+    void finish(typed_source& typed) {
+        control_.progress({typed.source->name, "Examining", -1});
         if (existing_.empty()) {
-            for (std::string const& name : sources_[n].options.text) {
+            for (std::string const& name : typed.source->options.text) {
                 if (!text_names_.contains(name))
                     throw error(errc::undefined_column, "the file has no column " + cited(name))
                         .with_hint("Check text=COLUMN.");
             }
-            if (widen_columns(file) && tables_[n]) {
-                file.text = std::move(tables_[n]);
-                file.open_reader = [text = file.text] { return text->reader(); };
-            }
+            widen_columns(typed);
         }
-        if (file.open_reader) tables_[n] = make_typed_table(std::move(file), control_.needs_first_rows);
+        tables_[position_of(typed)] = make_typed_table(std::move(typed.file), control_.needs_first_rows);
     }
 
     std::vector<import_source> const& sources_;
     std::vector<import_column> const& existing_;
     import_control const& control_;
+    std::vector<std::vector<std::string>> headings_;  ///< This and `tables_` have an element for each source.
     std::vector<std::unique_ptr<file_table>> tables_;
-    std::vector<typed_file> files_;
-    std::vector<import_column> known_;       ///< These are the columns of a new table so far.
-    std::map<std::string, sql_type> types_;  ///< It has a type for each of them.
-    std::set<std::string> text_names_;       ///< Some file has these names of `import_options::text`.
+    std::vector<typed_source> typed_;
+    std::vector<text_source> texts_;
+    std::vector<std::size_t> text_positions_;  ///< It has the source of each text.
+    std::optional<text_files> text_files_;
+    std::map<std::string, typed_column> types_;
+    std::set<std::string> text_names_;  ///< Some file has these names of `import_options::text`.
 };
 
 }  // namespace

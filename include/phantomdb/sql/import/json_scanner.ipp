@@ -87,7 +87,7 @@ void json_scanner::refuse(std::string cause) const {
     bool const may_be_csv =
         line == 1 && before.find("\":") == std::string_view::npos && !cause.starts_with("JSON has no");
     refuse_file(line_name(line) + " is not valid JSON: " + cause + (rest.empty() ? "" : ", at " + cited(rest)),
-                may_be_csv     ? "If the file is not meant to be JSON, add format=csv."
+                may_be_csv     ? "If the file is CSV, add format=csv to an import, or use read_csv in a query."
                 : rest.empty() ? "The file may be truncated."
                                : "Correct the file.");
 }

@@ -34,7 +34,14 @@ struct table_contents {
     bool has_sibling_tables = false;                 ///< Other tables of the same database are imported too.
 
     bool is_sheet() const { return !open_reader && !description.empty(); }
+    /// Returns whether the file has neither rows nor a header.
+    bool is_empty() const {
+        std::string_view const body = without_blanks(text.substr(text.starts_with("\xef\xbb\xbf") ? 3 : 0));
+        return !open_reader && !is_sheet() && (body.empty() || body == "[]");
+    }
 };
+
+inline constexpr char const* empty_file_note = "the file is empty, so it is skipped";
 
 /// Runs `work`, and puts `name` before the message of its error. Cancellations stay as they are.
 template <class Work>

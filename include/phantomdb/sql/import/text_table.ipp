@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 namespace phantomdb::sql::importing {
@@ -26,24 +27,27 @@ row_source rows_of_text(std::string_view text, import_options const& options, no
 
 struct text_file {
     import_layout layout;
+    text_progress progress;
     file_text text;
     row_source source;
     std::vector<column_profile> profiles;  ///< one a field
     std::vector<std::size_t> loaded;       ///< the field of each column of the layout
     std::set<std::string> option_names;    ///< The names in the options `text` and `numbers` that this file has.
 
-    text_file(std::string_view bytes, import_options const& options, text_progress& progress)
-        : text(bytes, options.encoding, layout.notes, progress),
-          source(rows_of_text(text.view(), options, layout.notes, progress)) {}
+    explicit text_file(text_source const& file)
+        : progress(file.progress),
+          text(file.bytes, file.options.encoding, layout.notes, progress),
+          source(rows_of_text(text.view(), file.options, layout.notes, progress)) {}
 
     /// `earlier` has the columns of the files before this one.
-    void find_columns(import_options const& options, std::vector<import_column> const& existing,
-                      std::vector<import_column> const& earlier, text_progress& progress) {
+    void find_columns(named_columns names, import_options const& options, std::vector<import_column> const& existing,
+                      std::vector<import_column> const& earlier) {
         bool const has_header = std::any_of(source.headings.begin(), source.headings.end(),
                                             [](std::string const& heading) { return !heading.empty(); });
-        std::vector<import_column> columns = new_columns(source.headings, layout.notes);
-        if (existing.empty()) join_columns(columns, earlier, has_header);
-        else match_columns(columns, existing, has_header);
+        std::vector<import_column>& columns = names.columns;
+        layout.notes.insert(layout.notes.end(), names.notes.begin(), names.notes.end());
+        if (!existing.empty()) match_columns(columns, existing, has_header);
+        else if (!has_header) join_by_position(columns, earlier);
         for (std::string const& name : options.text) {
             if (keep_as_text(columns, name, options.numbers)) option_names.insert(name);
         }
@@ -84,7 +88,7 @@ struct text_file {
         return proven;
     }
 
-    void describe() {
+    void describe(bool needs_first_rows) {
         layout.summary = source.format + ", " + text.encoding() + (source.details.empty() ? "" : ", ") + source.details;
         if (layout.rows == 0) layout.notes.push_back("the file has no rows below its header");
         auto const has_empty_text = [&](std::size_t f) {
@@ -92,6 +96,7 @@ struct text_file {
         };
         if (auto const f = std::ranges::find_if(loaded, has_empty_text); source.quotes_all && f != loaded.end())
             layout.notes.push_back(profiles[*f].subject() + ": \"\" is loaded as an empty text; null= makes it NULL");
+        if (!needs_first_rows) return;
         for (text_rows first = rows(); layout.first_rows.size() < 5 && first.next();) {
             auto& values = layout.first_rows.emplace_back();
             for (std::size_t c = 0; c < loaded.size(); ++c) values.emplace_back(first.text(c));
@@ -108,13 +113,16 @@ struct text_file {
 
 class text_table final : public file_table {
 public:
-    explicit text_table(std::unique_ptr<text_file> file) : file_(std::move(file)), unsent_(file_->rows()) {}
+    explicit text_table(std::unique_ptr<text_file> file) : file_(std::move(file)) {}
 
     import_layout const& layout() const override { return file_->layout; }
     std::unique_ptr<formats::table_reader> reader() const override {
         return read_text_values(file_->rows(), file_->layout);
     }
-    bool next_rows(std::string& piece) override { return unsent_.next_piece(piece); }
+    bool next_rows(std::string& piece) override {
+        if (!unsent_) unsent_.emplace(file_->rows());
+        return unsent_->next_piece(piece);
+    }
 
     std::size_t line_of_row(std::size_t row) const override {
         text_rows rows = file_->rows();
@@ -126,17 +134,26 @@ public:
 
 private:
     std::unique_ptr<text_file> file_;
-    text_rows unsent_;
+    std::optional<text_rows> unsent_;
 };
 
-/// Reads the files for one table. It lives for one call, and refers to its arguments.
-class text_files_reader {
-public:
-    text_files_reader(std::vector<text_source> const& sources, std::vector<import_column> const& existing)
-        : sources_(sources), existing_(existing) {}
+}  // namespace
 
-    std::vector<std::unique_ptr<file_table>> read() {
-        for_each_file([&](std::size_t n) { read_file(n); });
+class text_files::reader {
+public:
+    reader(std::vector<text_source> const& sources, std::vector<import_column> const& existing)
+        : sources_(sources), existing_(existing) {
+        for_each_file([&](std::size_t n) {
+            sources_[n].progress(0);
+            files_.push_back(std::make_unique<text_file>(sources_[n]));
+        });
+    }
+
+    std::vector<std::string> const& headings(std::size_t file) const { return files_[file]->source.headings; }
+
+    std::vector<std::unique_ptr<file_table>> read(std::vector<named_columns> names,
+                                                  std::map<std::string, typed_column>& typed) {
+        for_each_file([&](std::size_t n) { read_file(n, std::move(names[n])); });
         check_option("text", &import_options::text);
         check_option("numbers", &import_options::numbers);
         std::map<std::string, column_group> groups;
@@ -147,10 +164,14 @@ public:
                                                         file.source.format != "CSV", file.layout.notes);
             proven_.push_back(file.proven_readings());
         });
-        for (import_column const& column : columns_) groups[column.name].reconcile(existing_.empty());
+        for (import_column const& column : columns_) {
+            if (auto const other = typed.find(column.name); other != typed.end())
+                groups[column.name].add(other->second);
+            groups[column.name].reconcile(existing_.empty());
+        }
         for_each_file([&](std::size_t n) { decide_readings(n); });
         for (import_column& column : columns_) column.type = groups[column.name].settle();
-        for_each_file([&](std::size_t n) { finish(*files_[n]); });
+        for_each_file([&](std::size_t n) { finish(*files_[n], sources_[n].needs_first_rows); });
         std::vector<std::unique_ptr<file_table>> imports;
         for (auto& file : files_) imports.push_back(std::make_unique<text_table>(std::move(file)));
         return imports;
@@ -163,27 +184,18 @@ private:
             try {
                 step(n);
             } catch (error& failure) {
-                if (!sources_[n].name.empty()) failure.message = sources_[n].name + ": " + failure.message;
+                if (!sources_[n].name.empty() && failure.code != errc::query_canceled)
+                    failure.message = sources_[n].name + ": " + failure.message;
                 throw;
             }
         }
     }
 
-    void read_file(std::size_t n) {
-        text_progress progress(sources_[n].progress);
-        text_file& file =
-            *files_.emplace_back(std::make_unique<text_file>(sources_[n].bytes, sources_[n].options, progress));
-        file.find_columns(sources_[n].options, existing_, columns_, progress);
+    void read_file(std::size_t n, named_columns names) {
+        text_file& file = *files_[n];
+        file.find_columns(std::move(names), sources_[n].options, existing_, columns_);
         for (import_column const& column : file.layout.columns) {
-            auto const known = std::ranges::find(columns_, column.name, &import_column::name);
-            if (known == columns_.end()) {
-                columns_.push_back(column);
-                if (existing_.empty()) explain_name(column, file.layout.notes);
-            } else if (existing_.empty() && !column.heading.empty() &&
-                       folded(known->heading) != folded(column.heading)) {
-                file.layout.notes.push_back("the heading " + cited(column.heading) + " joins the column " +
-                                            cited(column.name) + " of an earlier file");
-            }
+            if (std::ranges::count(columns_, column.name, &import_column::name) == 0) columns_.push_back(column);
         }
     }
 
@@ -218,12 +230,12 @@ private:
         }
     }
 
-    void finish(text_file& file) const {
+    void finish(text_file& file, bool needs_first_rows) const {
         for (import_column const& column : columns_) {
             auto const own = std::ranges::find(file.layout.columns, column.name, &import_column::name);
             if (own != file.layout.columns.end()) own->type = column.type;
         }
-        file.describe();
+        file.describe(needs_first_rows);
     }
 
     std::vector<text_source> const& sources_;
@@ -233,11 +245,16 @@ private:
     std::vector<import_column> columns_;           ///< The columns of all files, in order of appearance.
 };
 
-}  // namespace
+text_files::text_files(std::vector<text_source> const& sources, std::vector<import_column> const& existing)
+    : reader_(std::make_unique<reader>(sources, existing)) {}
 
-std::vector<std::unique_ptr<file_table>> read_text_files(std::vector<text_source> const& files,
-                                                         std::vector<import_column> const& existing) {
-    return text_files_reader(files, existing).read();
+text_files::~text_files() = default;
+
+std::vector<std::string> const& text_files::headings(std::size_t file) const { return reader_->headings(file); }
+
+std::vector<std::unique_ptr<file_table>> text_files::read(std::vector<named_columns> names,
+                                                          std::map<std::string, typed_column>& typed) && {
+    return reader_->read(std::move(names), typed);
 }
 
 }  // namespace phantomdb::sql::importing

@@ -12,6 +12,19 @@ namespace phantomdb::sql::importing {
 /// Returns a type that holds all values of both types. It is text if they have nothing else in common.
 sql_type common_file_type(sql_type a, sql_type b);
 
+/// Describes one column of a new table in all typed files.
+struct typed_column {
+    sql_type type;
+    std::string file_name;  ///< This file has values in the column.
+    bool has_values = false;
+};
+
+/// Returns whether `from` has local times and `to` has points in time, so that a time zone has to be assumed.
+bool needs_time_zone(sql_type from, sql_type to);
+
+/// It ends the notes on such columns.
+inline constexpr char const* assumed_time_zone = "an import reads them in the session's time zone, and a query in UTC";
+
 /// Converts a value to a wider type through its text. Times without a zone are taken as UTC. The result borrows from the
 /// value or from `memory`.
 datum widen_value(datum value, sql_type from, sql_type to, arena& memory);

@@ -38,6 +38,11 @@ sql_type common_file_type(sql_type a, sql_type b) {
     return {is_array(a.id) || is_array(b.id) ? type_id::text : common_type_id(a.id, b.id)};
 }
 
+bool needs_time_zone(sql_type from, sql_type to) {
+    if (is_array(from.id) && is_array(to.id)) return needs_time_zone({element_of(from.id)}, {element_of(to.id)});
+    return to.id == type_id::timestamptz && (from.id == type_id::date || from.id == type_id::timestamp);
+}
+
 datum widen_value(datum value, sql_type from, sql_type to, arena& memory) {
     if (from.id == to.id || (is_string(from.id) && (to.id == type_id::text || to.id == type_id::bytea))) return value;
     if (from.id == type_id::boolean) return std::string_view(value.i != 0 ? "true" : "false");

@@ -12,8 +12,6 @@ namespace phantomdb::sql::importing {
 
 struct typed_file {
     reader_factory open_reader;
-    /// It is set if the rows come from CSV or JSON, and need wider types because of other files.
-    std::shared_ptr<file_table const> text;
     import_layout layout;          ///< It is complete except for its first rows.
     std::vector<sql_type> types;   ///< The reader's columns have these types.
     std::vector<column_fit> fits;  ///< The values are converted to these.
@@ -21,5 +19,8 @@ struct typed_file {
 
 /// The table opens its file only while it reads rows.
 std::unique_ptr<file_table> make_typed_table(typed_file file, bool needs_first_rows);
+
+/// Returns a table without rows for an empty file. It has the columns of `model`.
+std::unique_ptr<file_table> make_empty_table(file_table const& model, bool is_new_table);
 
 }  // namespace phantomdb::sql::importing

@@ -12,10 +12,10 @@ namespace {
 /// Gives the rows of a file the names and types of the import.
 class widening_reader final : public formats::table_reader {
 public:
-    explicit widening_reader(typed_file const& file) : file_(&file) {
+    widening_reader(typed_file const& file, std::vector<column_fit> const& fits) : file_(&file) {
         for (std::size_t c = 0; c < file.types.size(); ++c) {
-            columns_.push_back({file.layout.columns[c].name, file.fits[c].sent});
-            if (file.types[c].id != file.fits[c].sent.id) widened_.push_back(c);
+            columns_.push_back({file.layout.columns[c].name, fits[c].sent});
+            if (file.types[c].id != fits[c].sent.id) widened_.push_back(c);
         }
     }
 
@@ -55,21 +55,24 @@ private:
 
 class typed_table final : public file_table {
 public:
-    typed_table(typed_file file, bool needs_first_rows) : file_(std::move(file)) {
+    typed_table(typed_file file, bool needs_first_rows) : file_(std::move(file)), copy_fits_(file_.fits) {
+        // COPY knows the session's time zone, so it gets local times as they are.
+        for (std::size_t c = 0; c < copy_fits_.size(); ++c) {
+            if (needs_time_zone(file_.types[c], copy_fits_[c].sent)) copy_fits_[c].sent = file_.types[c];
+        }
         file_.layout.first_rows.clear();
         if (needs_first_rows) read_first_rows();
     }
 
     import_layout const& layout() const override { return file_.layout; }
-    std::unique_ptr<formats::table_reader> reader() const override { return std::make_unique<widening_reader>(file_); }
-    std::size_t line_of_row(std::size_t row) const override {
-        if (file_.text) return file_.text->line_of_row(row);
-        return row <= file_.layout.rows ? row : 0;
+    std::unique_ptr<formats::table_reader> reader() const override {
+        return std::make_unique<widening_reader>(file_, file_.fits);
     }
+    std::size_t line_of_row(std::size_t row) const override { return row <= file_.layout.rows ? row : 0; }
 
     bool next_rows(std::string& piece) override {
         piece.clear();
-        if (!has_begun_) unsent_ = reader();
+        if (!has_begun_) unsent_ = std::make_unique<widening_reader>(file_, copy_fits_);
         has_begun_ = true;
         while (unsent_ && piece.size() < 65536) {
             auto const row = unsent_->next_row();
@@ -106,7 +109,7 @@ private:
 
     /// The result is valid until the next call.
     std::string_view text_of(datum value, std::size_t column) {
-        column_fit const& fit = file_.fits[column];
+        column_fit const& fit = copy_fits_[column];
         if (fit.sent.id == type_id::text) return value.t;
         text_.clear();
         append_text(text_, fit.sent, value, settings_);
@@ -118,7 +121,7 @@ private:
     }
 
     void read_first_rows() {
-        widening_reader rows(file_);
+        widening_reader rows(file_, copy_fits_);
         while (file_.layout.first_rows.size() < 5) {
             auto const row = rows.next_row();
             if (row.empty()) break;
@@ -137,13 +140,41 @@ private:
     }
 
     typed_file file_;
+    std::vector<column_fit> copy_fits_;
     std::unique_ptr<formats::table_reader> unsent_;
     bool has_begun_ = false;
     format_settings settings_;
     std::string text_;
 };
 
+class empty_reader final : public formats::table_reader {
+public:
+    explicit empty_reader(std::vector<formats::file_column> columns) : columns_(std::move(columns)) {}
+
+    std::vector<formats::file_column> const& columns() const override { return columns_; }
+    std::uint64_t row_count() const override { return 0; }
+    void rewind(std::vector<bool> const& /*wanted*/) override {}
+    std::span<nullable_datum const> next_row() override { return {}; }
+
+private:
+    std::vector<formats::file_column> columns_;
+};
+
 }  // namespace
+
+std::unique_ptr<file_table> make_empty_table(file_table const& model, bool is_new_table) {
+    typed_file file;
+    file.layout = {"empty", model.layout().columns, 0, {}, {empty_file_note}};
+    // Only the import of a new table has a reader. Otherwise the types do not matter.
+    std::vector<formats::file_column> columns(file.layout.columns.size(), {{}, {type_id::text}});
+    if (is_new_table) columns = model.reader()->columns();
+    for (formats::file_column const& column : columns) {
+        file.types.push_back(column.type);
+        file.fits.push_back({column.type, false, {}});
+    }
+    file.open_reader = [columns] { return std::make_unique<empty_reader>(columns); };
+    return make_typed_table(std::move(file), false);
+}
 
 std::unique_ptr<file_table> make_typed_table(typed_file file, bool needs_first_rows) {
     return std::make_unique<typed_table>(std::move(file), needs_first_rows);

@@ -17,7 +17,7 @@ namespace phantomdb::sql::importing {
 namespace shapes {
 inline constexpr unsigned none = 0;
 inline constexpr unsigned most_whole_digits = 18, most_fraction_digits = 17, most_second_digits = 9;
-inline constexpr unsigned whole_parts = 5, fractions = 6 + most_fraction_digits, seconds = 1 + most_second_digits;
+inline constexpr unsigned whole_parts = 6, fractions = 6 + most_fraction_digits, seconds = 1 + most_second_digits;
 inline constexpr unsigned truth = 1, number = truth + 4, date = number + whole_parts * fractions, time = date + 1;
 inline constexpr unsigned timestamp = time + seconds, timestamptz = timestamp + seconds, count = timestamptz + seconds;
 }  // namespace shapes
@@ -46,8 +46,10 @@ inline unsigned shape_of_number(char const* at, char const* end) {
     at = skip_digits(first, end);
     auto const digits = static_cast<std::size_t>(at - first);
     if (digits == 0 || digits > shapes::most_whole_digits || (*first == '0' && digits > 1)) return shapes::none;
-    // One to three digits can be a group of thousands, five can be a spreadsheet's date, and eight can be 20240131.
+    // One to three digits can be a group of thousands, three are too many for a grade, five can be a spreadsheet's date,
+    // and eight can be 20240131.
     unsigned whole_part = digits > 3 ? 2 : *first != '0';
+    if (digits == 3) whole_part = 5;
     if (digits == 5 && !is_negative && *first >= '2' && *first < '6') whole_part = 3;
     if (digits == 8 && !is_negative) whole_part = 4;
     unsigned const shape = shapes::number + whole_part * shapes::fractions;
