@@ -48,6 +48,7 @@ class NewTables(stage.Stage):
             (f"{KEYED}; {copy} savepoint s; truncate t; rollback to s;", ROWS),
             (f"{KEYED}; {copy} alter table t set access method lsm; {more}", 2 * ROWS),
             (f"{KEYED} using lsm; {copy} alter table t set access method btree;", ROWS),
+            (f"{KEYED} using lsm; {copy} alter table t set access method btree; {more}", 2 * ROWS),
             (f"{KEYED} using lsm; alter table t set access method btree; {copy}", ROWS),
             (f"{KEYED}; {copy} alter table t alter id type bigint, add more int default 1;", ROWS),
             (f"{PLAIN}; {copy} alter table t add primary key (id);", ROWS),

@@ -41,6 +41,8 @@ private:
                                    std::ranges::all_of(layout_->indexes, &schema::table_layout::index::primary) &&
                                    table.foreign_keys.empty() && table.triggers.empty() && !table.feed.is_on() &&
                                    !layout_->in_partition_tree;
+        // An earlier load has committed the table's engine and placement, which the transaction may have changed since.
+        if (std::ranges::count(session_->unfinished, table.id) != 0) return false;
         // A transaction that has committed ahead cannot be prepared. TRUNCATE erases its span only with the commit.
         return has_only_rows && session_->level == mvcc::isolation::read_committed &&
                session_->shared.configuration.number("max_prepared_transactions") == 0 &&
