@@ -45,6 +45,7 @@ class Queries(stage.Stage):
         self.fails("select * from read_csv('~/plain.txt', color => 'red')", "22023")
         self.fails("select * from read_csv('~/plain.txt', skip => -1)", "22023")
         self.fails("select * from read_csv('~/plain.txt', ';')", "42601")
+        self.fails("select * from read_csv('~/plain.txt', nullstr => array['?', 'x'])", "22023")
 
     def test_patterns_and_file_names(self):
         joined = ["1|2.50||~/sales/a.csv", "2|||~/sales/a.csv", "3||late|~/sales/b.csv"]
@@ -67,6 +68,13 @@ class Queries(stage.Stage):
                 self.assertEqual(self.ask(f"select string_agg(id::text, ',') from read_csv({pattern})"), [numbers])
         self.assertEqual(self.ask("select source from read_csv('~/sales/b.csv', filename => 'source')"), ["~/sales/b.csv"])
         self.fails("select * from read_csv('~/sales/b.csv', filename => 'note')", "42701")
+
+    def test_equal_notes_of_many_files_are_told_once(self):
+        for number in range(5):
+            self.write(f"orders/{number}.csv", f"id,day\n{number},31.01.2024\n")
+        notices = stage.psql(self.server, self.located("select count(*) from read_csv('~/orders/*')")).stderr
+        self.assertEqual(notices.count("2024-01-31"), 1, notices)
+        self.assertIn("0.csv and 4 more: ", notices)
 
     def test_only_regular_files_are_read(self):
         os.mkfifo(self.folder / "pipe")
@@ -112,6 +120,10 @@ class Queries(stage.Stage):
             self.assertEqual(client(f"execute p; {query}; {query}"), ["3", "3", "3"])
             self.write("sales/b.csv", "id,more\n40,x\n")
             self.assertEqual(client(f"execute p; {query}"), ["40", "40"])
+            before = os.stat(self.folder / "sales/b.csv")
+            self.write("sales/b.csv", "id,more\n41,x\n")
+            os.utime(self.folder / "sales/b.csv", ns=(before.st_atime_ns, before.st_mtime_ns))
+            self.assertEqual(client(f"{query}; execute p"), ["41", "41"])
             self.write("sales/b.csv", "id,more\n4.5,xx\n")
             self.assertEqual(client(f"execute p; {query}"), ["0A000", "4.5"])
 

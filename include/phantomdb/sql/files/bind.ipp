@@ -59,6 +59,8 @@ void add_file_option(file_request& request, ast argument, std::string_view scrip
             .with_hint("Write options as in separator => ';', and several paths as ARRAY['a.csv', 'b.csv'].");
     }
     if (name == "format") throw error(errc::invalid_parameter_value, "the function's name decides the format");
+    if (given.is("A_ArrayExpr") && name != "text" && name != "numbers" && name != "flatten")
+        throw error(errc::invalid_parameter_value, "the option " + name + " takes one value, not an array");
     std::string text;
     for (std::string const& element : constant_texts(given, script)) text += (text.empty() ? "" : ",") + element;
     if (name == "filename") {
@@ -91,7 +93,7 @@ std::optional<binding::from_item> binding::from_files(ast item) {
         throw at(error(errc::undefined_function, name + " is called as " + name + "(path [, option => value ...])"),
                  call);
     if (context_.files == nullptr || context_.is_definition) {
-        throw at(error(errc::feature_not_supported, name + " is not supported in views and other stored definitions")
+        throw at(error(errc::feature_not_supported, name + " is not supported in views")
                      .with_hint("Load the file with CREATE TABLE ... AS, or read it in a PL/pgSQL function."),
                  call);
     }

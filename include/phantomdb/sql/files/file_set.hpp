@@ -2,11 +2,13 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/env/readable_file.hpp>
 #include <phantomdb/sql/bind/file_scan.hpp>
 #include <phantomdb/sql/import/file_import.hpp>
 
+#include <atomic>
 #include <cstdint>
-#include <filesystem>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -17,8 +19,7 @@ namespace phantomdb::sql {
 /// A file, with what shows that it has changed.
 struct file_version {
     std::string path;
-    std::uintmax_t size = 0;
-    std::filesystem::file_time_type modified;
+    std::optional<env::file_stamp> stamp;
 
     friend bool operator==(file_version const&, file_version const&) = default;
 };
@@ -35,9 +36,11 @@ public:
     bool is_of(file_request const& request, std::vector<file_version> const& files) const {
         return request == request_ && files == files_;
     }
+    /// Returns whether a statement has read the rows.
+    bool was_scanned() const { return was_scanned_; }
     std::vector<formats::file_column> const& columns() const { return columns_; }
     std::uint64_t row_count() const;
-    /// Returns each guess and each changed value, as an import reports them.
+    /// Returns each guess and each changed value, as an import reports them. Several files share an equal note.
     std::vector<std::string> notes() const;
 
     /// Calls `emit` with each row until it returns false. Only the `wanted` columns need to have their values.
@@ -56,6 +59,7 @@ private:
     mutable std::set<std::string> reported_notes_;
     std::vector<file_import> imports_;
     std::vector<formats::file_column> columns_;
+    mutable std::atomic<bool> was_scanned_{false};
 };
 
 }  // namespace phantomdb::sql

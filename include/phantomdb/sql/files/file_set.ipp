@@ -7,6 +7,8 @@
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>
+#include <filesystem>
+#include <map>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -23,9 +25,7 @@ std::vector<file_version> find_files(std::span<std::string const> patterns, func
                 throw error(errc::wrong_object_type, "\"" + path + "\" is not a regular file")
                     .with_hint("To read the files of a directory, write a pattern such as 'sales/*.csv'.");
             }
-            // If the file has vanished, opening it reports that.
-            files.push_back(
-                {path, std::filesystem::file_size(path, failure), std::filesystem::last_write_time(path, failure)});
+            files.push_back({path, env::readable_file(path).stamp()});
         }
     }
     return files;
@@ -69,15 +69,26 @@ std::uint64_t file_set::row_count() const {
 }
 
 std::vector<std::string> file_set::notes() const {
+    std::map<std::string_view, std::size_t> counts;
+    for (file_import const& import : imports_) {
+        for (std::string const& note : import.layout().notes) ++counts[note];
+    }
     std::vector<std::string> notes;
     for (std::size_t file = 0; file < imports_.size(); ++file) {
-        for (std::string const& note : imports_[file].layout().notes) notes.push_back(names_[file] + ": " + note);
+        for (std::string const& note : imports_[file].layout().notes) {
+            std::size_t const count = std::exchange(counts[note], 0);
+            if (count == 0) continue;
+            std::string subject = names_[file];
+            if (count > 1) subject += " and " + std::to_string(count - 1) + " more";
+            notes.push_back(subject.append(": ").append(note));
+        }
     }
     return notes;
 }
 
 void file_set::scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit,
                     function_ref<void(std::string)> note) const {
+    was_scanned_ = true;
     for (std::size_t file = 0; file < imports_.size(); ++file) {
         if (!scan_file(file, wanted, emit, note)) return;
     }

@@ -29,7 +29,8 @@ std::shared_ptr<file_set const> session_files::files_for(file_request const& req
         if (!earlier) continue;
         // COPY, CREATE TABLE AS and cursors bind their query twice, and rely on getting the same columns.
         if (entry.second.statement_time == session_->running.time) return earlier->files;
-        candidates.push_back(earlier->files);
+        // A stamp can miss a change, so it only saves reading the files again between preparing a statement and running it.
+        if (!earlier->files->was_scanned()) candidates.push_back(earlier->files);
     }
     auto const check_cancelled = [this] { session_->cancel.check(); };
     std::vector<file_version> versions = find_files(request.patterns, check_cancelled);
