@@ -186,6 +186,14 @@ class Process(places.Case):
                 os.wait()"""
         self.assertEqual(self.output_of(program, places.new_directory()), "True True True True [(1,)] [(1,)] 0 [(1,)]\n")
 
+    def test_other_programs_inherit_no_sockets(self) -> None:
+        def inherited_sockets() -> int:
+            return subprocess.run(["ls", "-l", "/proc/self/fd"], close_fds=False, capture_output=True, check=True).stdout.count(b"socket:")
+
+        before = inherited_sockets()
+        with phantomdb.connect(":memory:") as db, psycopg.connect(db.serve().url):
+            self.assertEqual(inherited_sockets(), before)
+
     def test_passwords_guard_only_the_public_server(self) -> None:
         with phantomdb.connect(":memory:") as db:
             folder = pathlib.Path(psycopg.conninfo.conninfo_to_dict(db.url)["host"])

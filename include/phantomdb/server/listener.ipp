@@ -17,6 +17,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <csignal>
@@ -112,9 +113,11 @@ struct listener::state {
 
     template <class Acceptor>
     void accept_on(Acceptor& acceptor) {
+        ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);  // A program that embeds the server may start others.
         acceptor.async_accept([this, &acceptor](error_code failed, auto socket) {
             if (failed == asio::error::operation_aborted || stops > 0) return;
             if (!failed) {
+                ::fcntl(socket.native_handle(), F_SETFD, FD_CLOEXEC);
                 admit(std::move(socket));
                 return accept_on(acceptor);
             }
