@@ -7,6 +7,7 @@ import pathlib
 import signal
 import socket
 import stat
+import subprocess
 import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor

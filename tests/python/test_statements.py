@@ -175,6 +175,17 @@ class Statements(places.Anywhere):
             file.write_text(content)
             self.assertEqual(self.db.query(f"select * from read_csv('{file}')"), [expected])
 
+    def test_a_new_statement_sees_a_new_column_of_a_file(self) -> None:
+        file = places.new_directory().with_suffix(".csv")
+        file.write_text("a,day\n1,31.01.2024\n")
+        with self.db.pool.connection() as connection:
+            notices = []
+            connection.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+            self.assertEqual(connection.execute(f"select a from read_csv('{file}') where a > %s", [0], prepare=True).fetchall(), [(1,)])
+            self.assertEqual(sum("2024-01-31" in notice for notice in notices), 1, notices)
+            file.write_text("a,b\n1,2\n")
+            self.assertEqual(connection.execute(f"select b from read_csv('{file}') where a > %s", [0]).fetchall(), [(2,)])
+
     def test_the_time_zone_of_the_database_applies(self) -> None:
         with phantomdb.connect(self.new_location()) as db:
             db.execute(f"alter database {db.query('select current_database()', read_only=True)[0][0]} set timezone = 'Europe/Oslo'")

@@ -41,7 +41,8 @@ public:
     std::vector<formats::file_column> const& columns() const { return columns_; }
     std::uint64_t row_count() const;
     /// Returns each guess and each changed value, as an import reports them. Several files share an equal note.
-    std::vector<std::string> notes() const;
+    /// Later calls return nothing.
+    std::vector<std::string> take_notes() const;
 
     /// Calls `emit` with each row until it returns false. Only the `wanted` columns need to have their values.
     /// Calls `note` once with each note that shows only while rows are read.
@@ -59,7 +60,7 @@ private:
     mutable std::set<std::string> reported_notes_;
     std::vector<file_import> imports_;
     std::vector<formats::file_column> columns_;
-    mutable std::atomic<bool> was_scanned_{false};
+    mutable std::atomic<bool> was_scanned_{false}, are_notes_taken_{false};
 };
 
 }  // namespace phantomdb::sql

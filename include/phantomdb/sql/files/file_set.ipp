@@ -68,7 +68,8 @@ std::uint64_t file_set::row_count() const {
     return rows;
 }
 
-std::vector<std::string> file_set::notes() const {
+std::vector<std::string> file_set::take_notes() const {
+    if (are_notes_taken_.exchange(true)) return {};
     std::map<std::string_view, std::size_t> counts;
     for (file_import const& import : imports_) {
         for (std::string const& note : import.layout().notes) ++counts[note];

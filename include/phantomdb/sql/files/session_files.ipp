@@ -9,6 +9,14 @@
 
 namespace phantomdb::sql {
 
+namespace {
+
+void send_import_notes(session_core& session, file_set const& files) {
+    for (std::string& note : files.take_notes()) session.note(severity::notice, sqlstate{"00000"}, std::move(note));
+}
+
+}  // namespace
+
 session_files& session_files::of(session_core& session) {
     if (!session.files) session.files = std::make_shared<session_files>(session);
     return *session.files;
@@ -28,7 +36,8 @@ std::shared_ptr<file_set const> session_files::files_for(file_request const& req
         auto const earlier = entry.second.request == request ? entry.second.scan.lock() : nullptr;
         if (!earlier) continue;
         // COPY, CREATE TABLE AS and cursors bind their query twice, and rely on getting the same columns.
-        if (entry.second.statement_time == session_->running.time) return earlier->files;
+        // Parse and Bind have no sink, and still show the time of the statement before them.
+        if (session_->sink != nullptr && entry.second.statement_time == session_->running.time) return earlier->files;
         // A stamp can miss a change, so it only saves reading the files again between preparing a statement and running it.
         if (!earlier->files->was_scanned()) candidates.push_back(earlier->files);
     }
@@ -37,15 +46,14 @@ std::shared_ptr<file_set const> session_files::files_for(file_request const& req
     for (auto const& candidate : candidates) {
         if (candidate->is_of(request, versions)) return candidate;
     }
-    auto opened = std::make_shared<file_set>(request, std::move(versions), check_cancelled);
-    for (std::string& note : opened->notes()) session_->note(severity::notice, sqlstate{"00000"}, std::move(note));
-    return opened;
+    return std::make_shared<file_set>(request, std::move(versions), check_cancelled);
 }
 
 std::shared_ptr<file_scan> session_files::open(file_request const& request) {
     require_privilege();
     auto scan = std::make_shared<file_scan>();
     scan->files = files_for(request);
+    if (session_->sink != nullptr) send_import_notes(*session_, *scan->files);
     scan->number = ++last_number_;
     scan->columns = scan->files->columns();
     scan->row_count = scan->files->row_count();
@@ -75,6 +83,7 @@ void mark_read_file_columns(bound_statement const& statement) {
 void session_core::file_rows(exec::call_context& /*context*/, std::span<nullable_datum const> arguments,
                              std::function<bool(std::span<nullable_datum const>)> const& emit) {
     auto const scan = session_files::of(*this).scan_to_run(arguments[0].value.i);
+    send_import_notes(*this, *scan->files);
     scan->files->scan(scan->wanted, emit,
                       [this](std::string text) { note(severity::notice, sqlstate{"00000"}, std::move(text)); });
 }
