@@ -246,7 +246,7 @@ test("a query runs on all nodes with the caller's privileges, and names the node
   await owner.run(
     "create role clerk login connection limit 1; create table pay (n int); insert into pay values (5); grant select on pay to clerk",
   );
-  const clerk = await leader.login("clerk");
+  let clerk = await leader.login("clerk");
   const everywhere = (/** @type {string} */ answer) => `1: ${answer} 2: ${answer} 3: ${answer}`;
   assert.equal(await onNodes(clerk, "select node from phantom.cluster where self"), "1: 1 2: 2 3: 3");
   assert.equal(await onNodes(clerk, "select current_user, n from public.pay", { node: 2 }), "2: clerk 5");
@@ -255,6 +255,14 @@ test("a query runs on all nodes with the caller's privileges, and names the node
   assert.equal(await onNodes(clerk, "select * from phantom.log"), everywhere("42501"));
   assert.equal(await onNodes(owner, "insert into public.pay values (6) returning n"), everywhere("25006"));
   assert.equal(await onNodes(owner, "alter system set work_mem = '1MB'"), everywhere("0A000"));
+  await owner.run(`alter role clerk set log_statement = 'all'; create procedure raise(inout n int) language plpgsql as $$ begin
+    perform set_config('default_transaction_read_only', 'off', false); commit; insert into public.pay values (n); end $$`);
+  assert.equal(await onNodes(owner, "call public.raise(6)"), everywhere("0A000"));
+  await clerk.post("logout");
+  clerk = await eventually(() => leader.login("clerk"));
+  await onNodes(clerk, "select 'on record'");
+  await eventually(() => /event=statement .*select 'on record'.* user=clerk/.test(leader.log));
+  assert.match(leader.log, /event="node query failed".* sqlstate=42501 .*table pay.* user=clerk/);
   assert.equal(await onNodes(owner, "select 1; select 2"), everywhere("42601"));
   assert.equal(await onNodes(owner, "select repeat('x', 1 << 20) from generate_series(1, 17)", { node: 1 }), "1: 54000");
   assert.equal((await onNodes(owner, "select repeat('x', 1 << 20) from generate_series(1, 2)")).length >> 20, 6);

@@ -5,7 +5,9 @@
 #include <phantomdb/server/http/json.hpp>
 #include <phantomdb/server/http/node_queries.hpp>
 #include <phantomdb/server/http/result_lines.hpp>
+#include <phantomdb/server/statement_log.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/sql/shards/node_questions.hpp>
 
 #include <chrono>
@@ -42,8 +44,12 @@ sql::session_options node_session_options(sql::instance const& store, boost::jso
 std::string run_node_statement(sql::session& session, boost::json::object const& request) {
     env::memory_gauge::begin_statement();
     std::string_view const text = request.at("sql").as_string();
-    if (!session.describe(*session.prepare(text, {})).returns_rows)
+    auto const statement = session.prepare(text, {});
+    if (!session.describe(*statement).returns_rows)
         throw error(errc::feature_not_supported, "only a statement that returns rows can run on other nodes");
+    // A procedure can commit, and then begin a transaction that writes.
+    if (statement->node().is("CallStmt"))
+        throw error(errc::feature_not_supported, "a procedure cannot run on other nodes");
     std::string lines;
     json_lines_sink sink(session, 0, [&](std::string_view piece, bool) {
         if (lines.append(piece).size() <= node_answer_limit_mb << 20) return;
@@ -54,6 +60,23 @@ std::string run_node_statement(sql::session& session, boost::json::object const&
     run_with_parameters(session, text, request.at("parameters").as_array(), sink);
     sink.finish();
     return lines;
+}
+
+/// Logs the first error in the answers. A node that is unavailable has an alert of its own.
+void log_node_failure(event_log& log, sql::monitor::log_subject const& sender, std::string_view text,
+                      std::string_view lines) {
+    constexpr std::string_view mark = "\n{\"error\":";
+    for (std::size_t at = lines.find(mark); at != std::string_view::npos; at = lines.find(mark, at + 1)) {
+        std::string_view const rest = lines.substr(at + 1);
+        boost::json::object const fields = boost::json::parse(rest.substr(0, rest.find('\n'))).at("error").as_object();
+        std::string_view const code = fields.at("sqlstate").as_string(), message = fields.at("message").as_string();
+        if (code == errc::cannot_connect_now.view()) continue;
+        log.write(log_level::info, "node query failed", sender,
+                  {{"sqlstate", code},
+                   {"message",
+                    sql::monitor::may_hold_password(text) ? "<of a statement that mentions a password>" : message}});
+        return;
+    }
 }
 
 }  // namespace
@@ -119,7 +142,14 @@ void serve_nodes(api_call const& call) {
     }
     std::optional<std::uint64_t> only;
     if (body.find("node")) only = body.count("node", 0);
+    // The sender logs the query, because only its log can name the client's session.
+    sql::monitor::log_subject sender = lease.session().log_subject();
+    sender.statement_id = 0;  // These are of the session's own last statement.
+    sender.trace_id = {};
+    if (lease.session().setting("log_statement") == "all")
+        call.context.log.write(log_level::info, "statement", sender, {{"statement", loggable(query.sql)}});
     std::string const lines = call.nodes.run(query, only);
+    log_node_failure(call.context.log, sender, query.sql, lines);
     lease.release();
     call.talk.respond(status::ok, json_lines_type, lines);
 }
