@@ -73,7 +73,7 @@ step("lines, many rows, exports", async () => {
   assert.match(await downloaded("JSON"), /"n": 9007199254740993, "n_2": "a,\\"b", "e": "", "z": null/);
   await run(`select '=SUM(1,2)' as "=a", '+1+2' as b, '@home' as c, ' -1' as d, -5 as n, 'Köln;=1' as e;`);
   await sees("@home");
-  assert.equal(await downloaded("CSV"), `\ufeff'=a,b,c,d,n,e\n"'=SUM(1,2)",'+1+2,'@home,' -1,-5,"Köln;=1"\n`);
+  assert.equal(await downloaded("CSV"), `\ufeff'=a,b,c,d,n,e\n"'=SUM(1,2)",'+1+2,'@home,' -1,-5,"Köln;'=1"\n`);
   assert.equal(await downloaded("Exact CSV"), '=a,b,c,d,n,e\n"=SUM(1,2)",+1+2,@home, -1,-5,Köln;=1\n');
 });
 

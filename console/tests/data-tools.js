@@ -83,6 +83,9 @@ step("arrays are exported as arrays, and a cut result as a whole", async () => {
       j: [{ a: 1 }],
     },
   ]);
+  await run(String.raw`select 1 as n, E'a;=1;+SUM(2)\n=3\n- item (new); -4' as t;`);
+  await sees("item (new)", ".grid");
+  assert.equal(await downloaded("CSV"), `\ufeffn,t\n1,"a;'=1;'+SUM(2)\n'=3\n- item (new); -4"\n`);
   await run("select id, '=ö' as formula from public.plays order by id;");
   await click("CSV");
   const { name, text } = await saved("Export all rows");
@@ -95,6 +98,30 @@ step("arrays are exported as arrays, and a cut result as a whole", async () => {
   await inspect("export", 1);
   assert.equal((await saved("Export only the first 10,000")).name, "rows_first_10000.json");
   assert.equal(await admin.run("select sum(seconds) from plays"), total);
+});
+
+step("an export does not pass other rows off as all rows", async () => {
+  await run("create temp table staged as select id from plays; select * from staged; delete from staged where id > 100;");
+  await showTab("Rows");
+  await click("CSV", "Export all rows");
+  await sees("Nothing was saved: the statement now returns 100 rows instead of 12,000", "[role=alert]");
+  assert.equal((await saved("Export all rows")).text.trim().split("\n").length, 101);
+  // A second FETCH would return the next rows.
+  await run("declare pages cursor with hold for select id from plays; fetch 11000 from pages;");
+  await sees("the first 10,000 of 11,000");
+  assert.equal((await saved("CSV")).name, "rows_first_10000.csv");
+});
+
+step("a privilege is revoked whoever granted it, and access to all tables is named", async () => {
+  await admin.run(`create role manager; create role intern in role pg_write_all_data; grant select on gigs to manager with grant option;
+    set role manager; grant select on gigs to intern; reset role`);
+  await page.goto(`${server.url}#/roles?role=intern`);
+  await sees("Through pg_write_all_data, this role may write all tables");
+  await sees("granted by manager");
+  await click("Revoke on public.gigs", "Revoke privileges");
+  await sees("The privileges were revoked");
+  assert.equal(await admin.run("select has_table_privilege('intern', 'gigs', 'select')"), "f");
+  await open("Query");
 });
 
 step("each tab has its own text, values and result", async () => {

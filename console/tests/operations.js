@@ -187,6 +187,10 @@ step("a killed node is reported, with the shards that lack replicas", async () =
   await button("Drain node").click();
   await button(`Undrain node ${numberOf(doomed)}`).click();
   await sees("is back in service");
+  await button("Change survive").click();
+  assert.equal(await field("Value").inputValue(), "zone");
+  assert(await button("Set goal").isDisabled());
+  await button("Cancel").click();
   await button("Change replace_after").click();
   await field("Value").fill("1h");
   await press("Enter");

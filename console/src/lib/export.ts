@@ -13,11 +13,17 @@ const exactLines = (rows: Cell[][]) => delimited(rows, ",", /^$|^\\\.$|[",\t\r\n
 /** A spreadsheet evaluates text that starts like this. Some skip white space first, and some accept the full-width signs. */
 const formula = /^[ \t\r\n]*[=+\-@＝＋－＠]/;
 
+/**
+ * Where the list separator is a semicolon, Excel does not see the quotes after a comma. A semicolon or a line break inside a
+ * text then starts a cell. This matches such a place before `=`, or before a sign that leads to a function or a link.
+ */
+const innerFormula = /[;\r\n](?=[ \t"]*(?:[=＝]|[+\-@＋－＠][^;\r\n]*(?:[\p{L}\d]\(|\|)))/gu;
+
 /** An apostrophe precedes each text that a spreadsheet would evaluate. Numbers stay as they are. */
 function spreadsheetLines(rows: Cell[][], isNumber: boolean[], separator: string): string {
-  const guarded = rows.map((row) =>
-    row.map((cell, i) => (cell !== null && !isNumber[i] && formula.test(cell) ? `'${cell}` : cell)),
-  );
+  const guard = (text: string) =>
+    (formula.test(text) ? "'" : "") + (separator === "," ? text.replace(innerFormula, "$&'") : text);
+  const guarded = rows.map((row) => row.map((cell, i) => (cell === null || isNumber[i] ? cell : guard(cell))));
   // Spreadsheets may also split at semicolons.
   return delimited(guarded, separator, /^$|[",;\t\r\n]/);
 }

@@ -27,6 +27,10 @@ interface Grant {
   /** It is the role itself, a role whose privileges it inherits, or null for PUBLIC. */
   grantee: string | null;
   is_owner: boolean;
+  grantor: string;
+  is_from_owner: boolean;
+  /** REVOKE silently leaves the grants of other grantors. This says whether the logged-in role counts as this one's. */
+  is_revocable: boolean;
 }
 
 const ofUsers = "nspname !~ '^pg_' and nspname not in ('information_schema', 'phantom')";
@@ -46,10 +50,15 @@ const objectsSql = `select 'database' as kind, quote_ident(datname) as object, n
 
 /** For a superuser, pg_has_role is true of every role, so only its own grants are listed. */
 const grantsSql = `select kind, object, column_name, lower(privilege_type) as privilege, is_grantable, r.rolname as grantee,
-    g.grantee = owner as is_owner
+    g.grantee = owner as is_owner, pg_get_userbyid(g.grantor) as grantor, g.grantor = owner as is_from_owner,
+    case when pg_has_role(owner, 'usage') then g.grantor = owner else pg_get_userbyid(g.grantor) = current_user end as is_revocable
   from (${objectsSql}) o cross join aclexplode(acl) g left join pg_roles r on r.oid = g.grantee
   where case when g.grantee in (0, $1::oid) then true else not $2 and pg_has_role($1::oid, g.grantee, 'usage') end
   order by g.grantee <> $1::oid, kind, object, column_name`;
+
+/** These roles give privileges that no object's list has. */
+const blanketSql = `select rolname as name, case rolname when 'pg_read_all_data' then 'read' else 'write' end as verb
+  from pg_catalog.pg_roles where rolname in ('pg_read_all_data', 'pg_write_all_data') and not $2 and pg_has_role($1::oid, oid, 'usage')`;
 
 function GrantForm({ role, onClose }: { role: Role; onClose(): void }) {
   const objects = useRows<{ kind: string; object: string }>(
@@ -109,15 +118,21 @@ function GrantForm({ role, onClose }: { role: Role; onClose(): void }) {
 /** Lists what the role may do in the current database, and where each privilege comes from. */
 export function Privileges({ role, action }: { role: Role; action: Action }) {
   const grants = useRows<Grant>(grantsSql, { parameters: [role.oid, role.rolsuper] });
+  const blanket = useRows<{ name: string; verb: string }>(blanketSql, { parameters: [role.oid, role.rolsuper] });
   const [search, setSearch] = useState("");
   const [isGranting, setGranting] = useState(false);
   const matching = grants.rows?.filter(({ object }) => contains(object, search));
-  const rows = matching && groupBy(matching, (row) => JSON.stringify([row.kind, row.object, row.column_name, row.grantee]));
-  async function revoke({ kind, object, column_name }: Grant) {
-    const sql = `revoke all${column_name ? ` (${column_name})` : ""} on ${kind} ${object} from ${identifier(role.name)}`;
-    const text = "The role keeps the privileges that it has through other roles or PUBLIC.";
+  const rows =
+    matching && groupBy(matching, (row) => JSON.stringify([row.kind, row.object, row.column_name, row.grantee, row.grantor]));
+  async function revoke({ kind, object, column_name, grantor, is_revocable }: Grant) {
+    const statements = [
+      ...(is_revocable ? [] : [`set local role ${identifier(grantor)}`]),
+      `revoke all${column_name ? ` (${column_name})` : ""} on ${kind} ${object} from ${identifier(role.name)}`,
+    ];
+    const sql = statements.join(";\n");
+    const text = "The role keeps the privileges that it has from other grantors, or through other roles or PUBLIC.";
     if (!(await confirm({ title: `Revoke the privileges on ${object}?`, text, sql, verb: "Revoke privileges" }))) return;
-    await action.run((session) => session.transact([sql]).then(() => "The privileges were revoked."));
+    await action.run((session) => session.transact(statements).then(() => "The privileges were revoked."));
   }
   return (
     <Card
@@ -132,6 +147,11 @@ export function Privileges({ role, action }: { role: Role; action: Action }) {
       }
     >
       {role.rolsuper && <p class="note">A superuser passes every privilege check, whatever this list says.</p>}
+      {blanket.rows?.map(({ name, verb }) => (
+        <p key={name} class="note">
+          Through {name}, this role may {verb} all tables, whatever this list says.
+        </p>
+      ))}
       <List
         of={{ rows, error: grants.error }}
         empty="No privileges match."
@@ -146,9 +166,9 @@ export function Privileges({ role, action }: { role: Role; action: Action }) {
           },
           {
             title: "Source",
-            show: ([{ grantee, is_owner }]) =>
+            show: ([{ grantee, is_owner, grantor, is_from_owner }]) =>
               grantee === role.name ? (
-                <Badge tone="accent">{is_owner ? "owner" : "granted"}</Badge>
+                <Badge tone="accent">{is_owner ? "owner" : is_from_owner ? "granted" : `granted by ${grantor}`}</Badge>
               ) : (
                 <Badge>through {grantee ?? "PUBLIC"}</Badge>
               ),

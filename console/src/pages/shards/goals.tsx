@@ -22,13 +22,14 @@ const meanings: Record<string, string> = {
   shard_size: "The size at which a shard is split, such as 512MB or 4GB.",
 };
 
-function ChangeGoal({ goal, hasShards, onClose }: { goal: string; hasShards: boolean; onClose(): void }) {
-  const [value, setValue] = useState("");
+/** `stated` is the value that was set, or empty for the default. */
+function ChangeGoal({ goal, stated, hasShards, onClose }: { goal: string; stated: string; hasShards: boolean; onClose(): void }) {
+  const [value, setValue] = useState(stated);
   return (
     <SqlForm
       title={`Set the goal ${goal}`}
-      statements={[`select phantom.set_goal(${literal(goal)}, ${literal(value.trim() || null)})`]}
-      verb={value.trim() ? "Set goal" : "Restore the default"}
+      statements={value.trim() === stated ? [] : [`select phantom.set_goal(${literal(goal)}, ${literal(value.trim() || null)})`]}
+      verb={value.trim() || !stated ? "Set goal" : "Restore the default"}
       done={`The goal ${goal} was set.`}
       onClose={onClose}
     >
@@ -95,7 +96,14 @@ export function Goals({ hasShards }: { hasShards: boolean }) {
           },
         ]}
       />
-      {changing && <ChangeGoal goal={changing} hasShards={hasShards} onClose={() => setChanging(undefined)} />}
+      {changing && (
+        <ChangeGoal
+          goal={changing}
+          stated={goals.rows?.find((row) => row.goal === changing && row.stated)?.value ?? ""}
+          hasShards={hasShards}
+          onClose={() => setChanging(undefined)}
+        />
+      )}
     </Card>
   );
 }
