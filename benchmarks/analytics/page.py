@@ -33,7 +33,7 @@ phantomd, which has [columnar tables](../guides/columnar-tables.md).
 |---|---|---|
 | Two threads against one | 1.7 times as fast | One thread fills each hash table, aggregates many groups, and runs filters that contain a subquery. |
 | The slowest TPC-DS query | At most 5 times DuckDB's time | Query 95 computes a whole self-join in a CTE, although the outer query needs only a few of its keys. The planner does not push those keys into the CTE. |
-| Loading columnar tables | At most 1.2 times DuckDB's time | Each row is parsed, checked against the primary key and written as a row before it becomes part of a column group. The profile is flat. |
+| Loading columnar tables that are already committed | At most 1.2 times DuckDB's time | Each row is locked, kept in the write set, staged and merged before it becomes part of a column group, so it is logged twice. |
 
 ## Method
 
