@@ -156,6 +156,7 @@ private:
 
     // ---- tasks ----
 
+    // NOLINTNEXTLINE(bugprone-exception-escape): Only a thread with a `memory_only` throws `not_in_memory`, and tasks have none.
     void work(job_id const& id, std::shared_ptr<job> const& one) noexcept {
         std::optional<std::string> answer;
         std::optional<call_error> failure;

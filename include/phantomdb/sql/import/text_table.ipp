@@ -173,6 +173,7 @@ public:
         for (import_column& column : columns_) column.type = groups[column.name].settle();
         for_each_file([&](std::size_t n) { finish(*files_[n], sources_[n].needs_first_rows); });
         std::vector<std::unique_ptr<file_table>> imports;
+        imports.reserve(files_.size());
         for (auto& file : files_) imports.push_back(std::make_unique<text_table>(std::move(file)));
         return imports;
     }
