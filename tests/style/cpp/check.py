@@ -50,10 +50,10 @@ def groups(build: pathlib.Path, files: list[pathlib.Path]) -> dict[str, list[pat
     joinable = {TESTS / name for name in re.findall(r"^#include <(.*\.cpp)>$", joined, re.M)}
     found: dict[str, list[pathlib.Path]] = {}
     for path in files:
-        if path in joinable or (path.suffix != ".cpp" and path.is_relative_to(TESTS)):
-            name = "tests"
-        elif path.parent == TESTS / "compile_fail":
+        if path.parent == TESTS / "compile_fail":
             name = "compile_fail"
+        elif path in joinable or (path.suffix != ".cpp" and path.is_relative_to(TESTS)):
+            name = "tests"
         elif path.is_relative_to(PROJECT / "tools"):
             name = f"tool_{path.parent.name}"
         else:
