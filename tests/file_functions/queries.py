@@ -76,6 +76,12 @@ class Queries(stage.Stage):
         self.assertEqual(notices.count("2024-01-31"), 1, notices)
         self.assertIn("0.csv and 4 more: ", notices)
 
+    def test_local_times_are_in_the_sessions_zone(self):
+        self.write("times/a.csv", "id,at\n1,2024-01-01 10:00\n")
+        self.write("times/b.csv", "id,at\n2,2024-01-01 10:00+00:00\n")
+        query = "set timezone = 'Asia/Tokyo'; select at from read_csv('~/times/*')"
+        self.assertEqual(self.ask(query), ["2024-01-01 10:00:00+09", "2024-01-01 19:00:00+09"])
+
     def test_only_regular_files_are_read(self):
         os.mkfifo(self.folder / "pipe")
         self.fails("select * from read_csv('~/pipe')", "42809")

@@ -58,6 +58,12 @@ class SeveralFiles(ShellTest):
                 self.assertEqual(done.stdout.splitlines(), [f"{kind}|{value}" for value in loaded.split("|")], done.stderr)
                 self.assertIn(note, done.stderr)
 
+    def test_a_query_reads_local_times_of_parquet_in_the_sessions_zone(self) -> None:
+        for name, value in ("a", "timestamp '2024-01-01 10:00'"), ("b", "timestamptz '2024-01-01 10:00+00'"):
+            self.shell(":memory:", "-c", f"select {value} as at", "-o", f"{name}.parquet")
+        done = self.shell(":memory:", "-qAt", "-c", "set timezone = 'Asia/Tokyo'", "-c", "select at from read_parquet('*.parquet')")
+        self.assertEqual(done.stdout.splitlines(), ["2024-01-01 10:00:00+09", "2024-01-01 19:00:00+09"])
+
     def test_files_that_contradict_each_other_decide_nothing(self) -> None:
         names = self.files("n,v\n1,25/01/2024\n", "n,v\n1,01/25/2024\n", "n,v\n1,01/02/2024\n")
         self.assertIn('c.csv: column "v": "01/02/2024" in line 2 can be read in more', self.shell(*names, "--table", "t", status=3).stderr)

@@ -87,18 +87,19 @@ std::vector<std::string> file_set::take_notes() const {
     return notes;
 }
 
-void file_set::scan(std::vector<bool> const& wanted, function_ref<bool(std::span<nullable_datum const>)> emit,
+void file_set::scan(std::vector<bool> const& wanted, time_zone const& zone,
+                    function_ref<bool(std::span<nullable_datum const>)> emit,
                     function_ref<void(std::string)> note) const {
     was_scanned_ = true;
     for (std::size_t file = 0; file < imports_.size(); ++file) {
-        if (!scan_file(file, wanted, emit, note)) return;
+        if (!scan_file(file, wanted, zone, emit, note)) return;
     }
 }
 
-bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted,
+bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted, time_zone const& zone,
                          function_ref<bool(std::span<nullable_datum const>)> emit,
                          function_ref<void(std::string)> note) const {
-    auto const reader = imports_[file].reader();
+    auto const reader = imports_[file].reader(zone);
     std::vector<std::pair<std::size_t, std::size_t>> places;  // Each has a column of the file and one of the set.
     std::vector<bool> wanted_in_file;
     for (formats::file_column const& column : reader->columns()) {

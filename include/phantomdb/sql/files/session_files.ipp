@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/sql/files/file_set.hpp>
 #include <phantomdb/sql/files/session_files.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -80,11 +81,11 @@ void mark_read_file_columns(bound_statement const& statement) {
     }
 }
 
-void session_core::file_rows(exec::call_context& /*context*/, std::span<nullable_datum const> arguments,
+void session_core::file_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
                              std::function<bool(std::span<nullable_datum const>)> const& emit) {
     auto const scan = session_files::of(*this).scan_to_run(arguments[0].value.i);
     send_import_notes(*this, *scan->files);
-    scan->files->scan(scan->wanted, emit,
+    scan->files->scan(scan->wanted, *context.settings.zone, emit,
                       [this](std::string text) { note(severity::notice, sqlstate{"00000"}, std::move(text)); });
 }
 

@@ -10,6 +10,7 @@
 
 #include <phantomdb/formats/table_reader.hpp>
 #include <phantomdb/sql/import/options.hpp>
+#include <phantomdb/value/fixed_time_zone.hpp>
 
 #include <cstddef>
 #include <functional>
@@ -95,8 +96,9 @@ public:
     bool next_rows(std::string& piece);
 
     /// Returns an independent reader of the rows, which must not outlive this. Its columns are those of `layout`.
-    /// The import must be for a new table. The reader's notes may repeat those of `layout`.
-    std::unique_ptr<formats::table_reader> reader() const;
+    /// The import must be for a new table. The reader's notes may repeat those of `layout`. Local times in a column of
+    /// `timestamptz` are read in `zone`, which must outlive the reader.
+    std::unique_ptr<formats::table_reader> reader(time_zone const& zone = utc_time_zone()) const;
 
     /// The line of the file in which a row begins, both from 1: errors of COPY count rows. Reads the file again. 0: no such row.
     /// In a workbook it is the row of the sheet, and in other formats without lines it is `row`.

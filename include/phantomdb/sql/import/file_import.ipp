@@ -125,7 +125,9 @@ bool file_import::next_rows(std::string& piece) {
     return false;
 }
 
-std::unique_ptr<formats::table_reader> file_import::reader() const { return state_->table->reader(); }
+std::unique_ptr<formats::table_reader> file_import::reader(time_zone const& zone) const {
+    return state_->table->reader(zone);
+}
 
 std::size_t file_import::line_of_row(std::size_t row) const {
     std::size_t const line = state_->table->line_of_row(row);

@@ -23,7 +23,7 @@ public:
     virtual import_layout const& layout() const = 0;
     /// The rows are in the text format of COPY, so that each ends with the only line feed in it.
     virtual bool next_rows(std::string& piece) = 0;
-    virtual std::unique_ptr<formats::table_reader> reader() const = 0;
+    virtual std::unique_ptr<formats::table_reader> reader(time_zone const& zone) const = 0;
     virtual std::size_t line_of_row(std::size_t row) const = 0;
 };
 

@@ -4,6 +4,7 @@
 #include <phantomdb/formats/table_reader.hpp>
 #include <phantomdb/sql/import/column_profile.hpp>
 #include <phantomdb/sql/import/file_import.hpp>
+#include <phantomdb/value/fixed_time_zone.hpp>
 
 #include <cstddef>
 #include <memory>
@@ -43,6 +44,7 @@ private:
 };
 
 /// Returns a reader that parses the texts that COPY would get. `rows` is before the first row.
-std::unique_ptr<formats::table_reader> read_text_values(text_rows rows, import_layout const& layout);
+std::unique_ptr<formats::table_reader> read_text_values(text_rows rows, import_layout const& layout,
+                                                        time_zone const& zone);
 
 }  // namespace phantomdb::sql::importing

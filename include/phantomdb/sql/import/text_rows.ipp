@@ -44,8 +44,9 @@ bool read_short_decimal(std::string_view text, std::int64_t& coefficient, int& s
 
 class text_value_reader final : public formats::table_reader {
 public:
-    text_value_reader(text_rows rows, import_layout const& layout)
+    text_value_reader(text_rows rows, import_layout const& layout, time_zone const& zone)
         : start_(std::move(rows)), rows_(start_), row_count_(layout.rows), values_(layout.columns.size()) {
+        settings_.zone = &zone;
         for (import_column const& column : layout.columns) {
             parsed_script const script = parse("SELECT NULL::" + column.type);
             ast const cast = script.statements().front().node.list("targetList").front()["val"];
@@ -134,8 +135,9 @@ bool text_rows::next_piece(std::string& piece) {
     return !piece.empty();
 }
 
-std::unique_ptr<formats::table_reader> read_text_values(text_rows rows, import_layout const& layout) {
-    return std::make_unique<text_value_reader>(std::move(rows), layout);
+std::unique_ptr<formats::table_reader> read_text_values(text_rows rows, import_layout const& layout,
+                                                        time_zone const& zone) {
+    return std::make_unique<text_value_reader>(std::move(rows), layout, zone);
 }
 
 }  // namespace phantomdb::sql::importing

@@ -116,8 +116,8 @@ public:
     explicit text_table(std::unique_ptr<text_file> file) : file_(std::move(file)) {}
 
     import_layout const& layout() const override { return file_->layout; }
-    std::unique_ptr<formats::table_reader> reader() const override {
-        return read_text_values(file_->rows(), file_->layout);
+    std::unique_ptr<formats::table_reader> reader(time_zone const& zone) const override {
+        return read_text_values(file_->rows(), file_->layout, zone);
     }
     bool next_rows(std::string& piece) override {
         if (!unsent_) unsent_.emplace(file_->rows());

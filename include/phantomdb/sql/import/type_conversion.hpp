@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/value/datum.hpp>
+#include <phantomdb/value/fixed_time_zone.hpp>
 #include <phantomdb/value/type.hpp>
 
 #include <string>
@@ -23,11 +24,11 @@ struct typed_column {
 bool needs_time_zone(sql_type from, sql_type to);
 
 /// It ends the notes on such columns.
-inline constexpr char const* assumed_time_zone = "an import reads them in the session's time zone, and a query in UTC";
+inline constexpr char const* assumed_time_zone = "they are read in the session's time zone";
 
-/// Converts a value to a wider type through its text. Times without a zone are taken as UTC. The result borrows from the
+/// Converts a value to a wider type through its text. Times without a zone are read in `zone`. The result borrows from the
 /// value or from `memory`.
-datum widen_value(datum value, sql_type from, sql_type to, arena& memory);
+datum widen_value(datum value, sql_type from, sql_type to, time_zone const& zone, arena& memory);
 
 /// How a value of a file is given to COPY for a column that exists.
 struct column_fit {

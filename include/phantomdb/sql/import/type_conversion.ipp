@@ -43,10 +43,10 @@ bool needs_time_zone(sql_type from, sql_type to) {
     return to.id == type_id::timestamptz && (from.id == type_id::date || from.id == type_id::timestamp);
 }
 
-datum widen_value(datum value, sql_type from, sql_type to, arena& memory) {
+datum widen_value(datum value, sql_type from, sql_type to, time_zone const& zone, arena& memory) {
     if (from.id == to.id || (is_string(from.id) && (to.id == type_id::text || to.id == type_id::bytea))) return value;
     if (from.id == type_id::boolean) return std::string_view(value.i != 0 ? "true" : "false");
-    return parse_text(to, memory.copy(to_text(from, value)), memory, {});
+    return parse_text(to, memory.copy(to_text(from, value)), memory, {.zone = &zone});
 }
 
 column_fit fit_to_column(sql_type source, std::string const& target) {

@@ -12,7 +12,9 @@ namespace {
 /// Gives the rows of a file the names and types of the import.
 class widening_reader final : public formats::table_reader {
 public:
-    widening_reader(typed_file const& file, std::vector<column_fit> const& fits) : file_(&file) {
+    widening_reader(typed_file const& file, std::vector<column_fit> const& fits,
+                    time_zone const& zone = utc_time_zone())
+        : file_(&file), zone_(&zone) {
         for (std::size_t c = 0; c < file.types.size(); ++c) {
             columns_.push_back({file.layout.columns[c].name, fits[c].sent});
             if (file.types[c].id != fits[c].sent.id) widened_.push_back(c);
@@ -30,7 +32,8 @@ public:
         memory_.reset();
         values_.assign(row.begin(), row.end());
         for (std::size_t const c : widened_) {
-            if (!row[c].null) values_[c] = widen_value(row[c].value, file_->types[c], columns_[c].type, memory_);
+            if (!row[c].null)
+                values_[c] = widen_value(row[c].value, file_->types[c], columns_[c].type, *zone_, memory_);
         }
         return values_;
     }
@@ -46,6 +49,7 @@ private:
     }
 
     typed_file const* file_;
+    time_zone const* zone_;
     std::unique_ptr<formats::table_reader> source_;
     std::vector<formats::file_column> columns_;
     std::vector<std::size_t> widened_;
@@ -65,8 +69,8 @@ public:
     }
 
     import_layout const& layout() const override { return file_.layout; }
-    std::unique_ptr<formats::table_reader> reader() const override {
-        return std::make_unique<widening_reader>(file_, file_.fits);
+    std::unique_ptr<formats::table_reader> reader(time_zone const& zone) const override {
+        return std::make_unique<widening_reader>(file_, file_.fits, zone);
     }
     std::size_t line_of_row(std::size_t row) const override { return row <= file_.layout.rows ? row : 0; }
 
@@ -167,7 +171,7 @@ std::unique_ptr<file_table> make_empty_table(file_table const& model, bool is_ne
     file.layout = {"empty", model.layout().columns, 0, {}, {empty_file_note}};
     // Only the import of a new table has a reader. Otherwise the types do not matter.
     std::vector<formats::file_column> columns(file.layout.columns.size(), {{}, {type_id::text}});
-    if (is_new_table) columns = model.reader()->columns();
+    if (is_new_table) columns = model.reader(utc_time_zone())->columns();
     for (formats::file_column const& column : columns) {
         file.types.push_back(column.type);
         file.fits.push_back({column.type, false, {}});
