@@ -166,7 +166,8 @@ inline constexpr unsigned frame_format = 1;
 inline constexpr std::size_t frame_head_bytes = 12;
 /// A release also raises the version if older nodes cannot read its catalog records, because DDL is refused while a
 /// node of an older protocol is connected. Version 4 has search indexes, staged commits and split rows.
-inline constexpr std::uint32_t protocol_version = 4, oldest_protocol_version = 1;
+/// Version 5 has several Raft groups.
+inline constexpr std::uint32_t protocol_version = 5, first_protocol_with_groups = 5, oldest_protocol_version = 1;
 inline constexpr std::uint32_t first_protocol_with_calls = 3;
 
 /// The longest payloads that are written and read.

@@ -27,6 +27,7 @@
 #pragma once
 
 #include <phantomdb/cluster/goals.hpp>
+#include <phantomdb/cluster/groups/timed_log.hpp>
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/raft/ready.hpp>
 #include <phantomdb/storage/any_log.hpp>
@@ -115,6 +116,7 @@ struct replica_options {
     /// Why this node cannot go on with what it has stored; empty: it can. Else that is put aside, and everything comes from the others.
     std::string begins_anew;
     std::chrono::milliseconds resolution_limit{5000};  ///< how long a commit waits for its fate once leadership is lost
+    std::shared_ptr<node_time> time;  ///< All replicas of a node share it. If it is null, the replica makes one.
     std::function<void(replica_event const&)> on_event;
     std::function<void(transport_event const&)> on_transport_event;
 };
@@ -185,6 +187,9 @@ public:
     void tell_trouble(std::string text) const;
     /// False where the node that leads is known to be of a version that takes no calls.
     bool leader_takes_calls() const;
+    /// Returns whether the leader is known to take the calls of cluster/groups/messages.hpp.
+    bool leader_takes_group_calls() const;
+    std::shared_ptr<log_times> const& times() const { return times_; }
     /// The number of a connected node that speaks an older protocol; nobody where there is none.
     node_id outdated_node() const;
 
@@ -212,6 +217,7 @@ public:
 
 private:
     struct state;
+    std::shared_ptr<log_times> const times_;
     std::shared_ptr<state> state_;
 };
 

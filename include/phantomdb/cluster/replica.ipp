@@ -521,7 +521,9 @@ replica_status replica::state::status() const {
 
 // ---- the face ----
 
-replica::replica(replica_options options) : state_(std::make_shared<state>(std::move(options))) {
+replica::replica(replica_options options)
+    : times_(std::make_shared<log_times>(options.time ? options.time : std::make_shared<node_time>())),
+      state_(std::make_shared<state>(std::move(options))) {
     transport_options network = transport_options_of(state_->options.cluster);
     network.peers.clear();  // met once the log is open
     transport_handlers handlers;
@@ -558,7 +560,7 @@ void replica::before_opening() { state_->before_opening(); }
 std::unique_ptr<storage::log_kind> replica::open_log(storage::lsn_type applied) {
     state_->open(applied);
     state_->make_network();
-    return std::make_unique<state::group_log>(state_);
+    return std::make_unique<timed_log>(std::make_unique<state::group_log>(state_), times_);
 }
 void replica::start(state_machine& machine) { state_->start(machine); }
 void replica::stop() { state_->stop(); }
@@ -585,6 +587,9 @@ node_id replica::outdated_node() const {
 bool replica::leader_takes_calls() const {
     std::uint32_t const protocol = state_->network->protocol_of(state_->followed_);
     return protocol == 0 || protocol >= first_protocol_with_calls;
+}
+bool replica::leader_takes_group_calls() const {
+    return state_->network->protocol_of(state_->followed_) >= first_protocol_with_groups;
 }
 replica_status replica::status() const { return state_->status(); }
 leader_place replica::leader() const { return state_->leader(); }

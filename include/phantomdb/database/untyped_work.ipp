@@ -55,7 +55,7 @@ struct untyped_work::changes::statement {
     void batch_key_locks() {
         constexpr std::size_t first_batched_row = 16;
         if (key_locks) return key_locks->settle_if_many();
-        if (++inserts_in_a_row != first_batched_row || !transaction.is_remote()) return;
+        if (++inserts_in_a_row != first_batched_row || !transaction.locks_by_calls()) return;
         bool const runs_sql = !table.stored->table->triggers.empty() || table.has_rules || !table.defaults.empty();
         if (!runs_sql && transaction.level() != mvcc::isolation::serializable &&
             exec::takes_locks_in_batches(transaction))

@@ -46,6 +46,7 @@ struct queued_commit {
 struct held_footprint {
     read_set reads;
     storage::write_batch writes;
+    bool may_be_committed = false;  ///< It is prepared in several Raft groups, so its writes may count already.
 };
 
 /// Any thread may call anything. There is one mutex, taken after all others of a shard; with it held, the log is appended to and
@@ -61,6 +62,7 @@ public:
     /// Forgets what is here, of epochs before: who waits for one of these cannot commit any more.
     void begin_epoch() {
         std::lock_guard const hold(mutex_);
+        if (kept_from_ != 0) kept_from_ = serializable_[horizon_id] = applied_;
         commits_.clear();
     }
 
@@ -114,6 +116,14 @@ public:
         serializable_.emplace(id, snapshot.lsn());
         return snapshot;
     }
+    /// Keeps the commits behind `lsn` for transactions that do not call `begin_serializable`. From then on, validation
+    /// fails for an older snapshot. The position never moves back, and the first call sets it to the present.
+    void keep_from(storage::lsn_type lsn) {
+        std::lock_guard const hold(mutex_);
+        kept_from_ = kept_from_ == 0 ? std::max<storage::lsn_type>(applied_, 1) : std::max(kept_from_, lsn);
+        serializable_[horizon_id] = kept_from_;
+        forget_old_commits();
+    }
     void end_serializable(std::uint64_t id) {
         std::lock_guard const hold(mutex_);
         serializable_.erase(id);
@@ -165,13 +175,22 @@ public:
 private:
     /// Refuses a transaction that has read what others have changed since its snapshot, or that changes what a held one has read.
     void validate(read_set const& reads, storage::lsn_type snapshot, storage::write_batch const& writes) {
+        if (snapshot < kept_from_) {
+            serialization_failures_.fetch_add(1, std::memory_order_relaxed);
+            throw error(errc::serialization_failure, "could not serialize access due to a change of leader")
+                .with_hint("The transaction might succeed if retried.");
+        }
         for (auto commit = commits_.rbegin(); commit != commits_.rend() && commit->lsn > snapshot; ++commit) {
+            if (std::ranges::count(reads.seen_commits, commit->lsn) > 0) continue;
             refuse_if_read(reads, *commit->batch,
                            "A transaction that committed meanwhile has changed what this one has read.",
                            commit->added.get());
         }
-        for (auto const& other : held_)
+        for (auto const& other : held_) {
             refuse_if_read(other->reads, writes, "A prepared transaction has read what this one changes.");
+            if (other->may_be_committed)
+                refuse_if_read(reads, other->writes, "A committing transaction changes what this one has read.");
+        }
     }
     void refuse_if_read(read_set const& reads, storage::write_batch const& writes, char const* detail,
                         std::vector<std::string> const* added = nullptr) {
@@ -246,12 +265,14 @@ private:
         }
     }
 
+    static constexpr std::uint64_t horizon_id = ~std::uint64_t{0};  // `keep_from` uses it in `serializable_`.
+
     std::mutex mutex_;
     std::map<storage::lsn_type, std::size_t> whole_bytes_;     // It has the sizes of large commits that stay whole.
     std::deque<queued_commit> commits_;                        // by LSN
     std::map<std::uint64_t, storage::lsn_type> serializable_;  // transactions at work, and what they read
     std::vector<std::shared_ptr<held_footprint const>> held_;
-    storage::lsn_type applied_ = 0;
+    storage::lsn_type applied_ = 0, kept_from_ = 0;
     std::exception_ptr broken_;
     std::atomic<std::uint64_t> serialization_failures_{0};
 };

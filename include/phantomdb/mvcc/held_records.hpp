@@ -3,6 +3,8 @@
 ///     8 · u32 shard (1) · 1 · name     `held_label`: small, so that listing is cheap
 ///     8 · u32 shard (1) · 4 · name     `held_content`
 ///
+/// A name that begins with a zero byte, which SQL cannot spell, is that of a commit in several Raft groups.
+///
 /// Both are written by one commit and erased by the commit that decides. So they are logged, replicated and backed up as rows are.
 #pragma once
 
@@ -57,12 +59,15 @@ inline std::string held_key(char kind, std::string_view name) {
 inline std::string held_label_key(std::string_view name) { return detail::held_key(1, name); }
 inline std::string held_content_key(std::string_view name) { return detail::held_key(4, name); }
 
+inline bool is_group_commit(std::string_view name) { return name.starts_with('\0'); }
+
 /// Those that `view` sees, by name. Throws data_corrupted.
 template <class View>
-std::vector<held_label> held_labels(View const& view) {
+std::vector<held_label> held_labels(View const& view, bool with_group_commits = false) {
     std::vector<held_label> labels;
     auto scan = view.scan(detail::held_key(1, {}), detail::held_key(2, {}));
     for (storage::slice record; scan.next(record);) labels.push_back(codec::unpack<held_label>(record.value));
+    if (!with_group_commits) std::erase_if(labels, [](held_label const& label) { return is_group_commit(label.name); });
     return labels;
 }
 

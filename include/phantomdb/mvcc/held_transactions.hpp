@@ -65,11 +65,13 @@ public:
         std::lock_guard const hold(mutex_);
         if (entries_.contains(label.name))
             throw error(errc::duplicate_object, "transaction identifier \"" + label.name + "\" is already in use");
-        if (entries_.size() >= most) {
+        auto const is_by_user = [](auto const& named) { return !is_group_commit(named.first); };
+        if (!is_group_commit(label.name) && std::cmp_greater_equal(std::ranges::count_if(entries_, is_by_user), most)) {
             throw error(errc::out_of_memory, "maximum number of prepared transactions reached")
                 .with_hint("Increase max_prepared_transactions (currently " + std::to_string(most) + ").");
         }
-        if (made->footprint) queue_.protect(made->footprint, snapshot);
+        if (content.reads) queue_.protect(made->footprint, snapshot);
+        else if (made->footprint) queue_.protect_again(made->footprint);
         entries_.emplace(label.name, made);
         made->owner = std::move(owner);
         if (made->owner) locks_.leave_thread(*made->owner);
@@ -92,7 +94,7 @@ public:
     std::uint64_t restore(View const& view) {
         entry_map restored;
         std::uint64_t highest = 0;
-        for (held_label const& label : held_labels(view)) {
+        for (held_label const& label : held_labels(view, true)) {
             held_content const content = held_content_of(view, label.name);
             auto& made = restored[label.name] = make_entry(label, content);
             made->owner = std::make_unique<lock_owner>(label.transaction);
@@ -103,6 +105,16 @@ public:
         std::lock_guard const hold(mutex_);
         entries_.swap(restored);
         return highest;
+    }
+
+    /// Adds one whose records have just been committed by another transaction, which still holds the same locks.
+    void adopt(held_label const& label, held_content const& content) {
+        auto made = make_entry(label, content);
+        made->owner = std::make_unique<lock_owner>(label.transaction);
+        for (auto const& [key, mode] : content.locks) locks_.impose(*made->owner, key, mode);
+        if (made->footprint) queue_.protect_again(made->footprint);
+        std::lock_guard const hold(mutex_);
+        entries_[label.name] = std::move(made);
     }
 
     /// For a node that takes no writes any more: another one may decide, and nobody here would hear of it.
@@ -122,7 +134,7 @@ private:
         held_transactions& all;
         held_label label;
         std::unique_ptr<lock_owner> owner;
-        std::shared_ptr<held_footprint const> footprint;  // null below SERIALIZABLE
+        std::shared_ptr<held_footprint const> footprint;  // It is null below SERIALIZABLE, except in a group commit.
         bool is_claimed = false;
     };
     using entry_map = std::map<std::string, std::shared_ptr<entry>, std::less<>>;
@@ -130,9 +142,10 @@ private:
     std::shared_ptr<entry> make_entry(held_label const& label, held_content const& content) {
         auto made = std::make_shared<entry>(*this);
         made->label = label;
-        if (content.reads) {
+        if (content.reads || is_group_commit(label.name)) {
             made->footprint = std::make_shared<held_footprint const>(
-                held_footprint{*content.reads, storage::write_batch::from_bytes(content.writes)});
+                held_footprint{content.reads.value_or(read_set()), storage::write_batch::from_bytes(content.writes),
+                               is_group_commit(label.name)});
         }
         return made;
     }

@@ -102,6 +102,7 @@ public:
     time_limit patience{};
     storage::spill_account* spill = nullptr;  ///< It serves the copy of the locks that the link keeps.
     std::unique_ptr<link_attachment> attachment;
+    link_attachment* node_attachment = nullptr;  ///< All links of a node share it. It is null with one Raft group.
 };
 
 }  // namespace phantomdb::mvcc

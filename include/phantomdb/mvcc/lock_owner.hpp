@@ -38,6 +38,12 @@ public:
     /// How many it has taken, or made stronger, and holds; as a mark for `release_since`.
     std::size_t locks() const { return steps_; }
 
+    /// Identifies a transaction in the lock tables of all Raft groups.
+    struct cluster_identity {
+        std::uint64_t id = 0;    ///< It is 0 if the transaction is known only here.
+        bool gives_way = false;  ///< It retries after a deadlock, so it is the preferred victim.
+    };
+
 private:
     friend class lock_table;
     struct entry;
@@ -51,6 +57,8 @@ private:
     std::uint64_t id_;
     storage::spill_account* account_;
     std::size_t steps_ = 0;
+    cluster_identity identity_;
+    bool is_victim_ = false;
     std::unique_ptr<bulk_locks> bulk_;
     std::vector<step> held_;      // in the order in which they were taken
     entry* waits_for_ = nullptr;  // set while queued

@@ -98,6 +98,21 @@ public:
             .with_hint("Run the transaction again.");
     }
 
+    /// Makes `waits` report the identity, so that deadlocks between Raft groups can be found.
+    void identify(lock_owner& owner, lock_owner::cluster_identity identity) {
+        std::lock_guard const hold(mutex_);
+        owner.identity_ = identity;
+    }
+    /// Ends with `deadlock_detected` the wait that `waits` has reported with these values, if it still lasts.
+    void break_deadlock(std::uint64_t transaction, std::chrono::system_clock::time_point since) {
+        std::lock_guard const hold(mutex_);
+        for (lock_owner* const waiter : waiters_) {
+            if (waiter->id_ != transaction || waiter->waits_since_ != since) continue;
+            waiter->is_victim_ = true;
+            waiter->granted_.notify_one();
+        }
+    }
+
     /// Grants a lock at once, beside whoever holds it. For locks that are restored from the store.
     void impose(lock_owner& owner, std::string_view key, lock_mode mode) {
         std::lock_guard const hold(mutex_);
@@ -194,12 +209,14 @@ public:
             std::uint64_t transaction;
             lock_mode mode;
             bool is_granted;  ///< false: queued earlier
+            std::uint64_t cluster_id = 0;
         };
         std::uint64_t transaction;
         std::string key;
         lock_mode mode;
         std::chrono::system_clock::time_point since;
         std::vector<blocker> blockers;
+        lock_owner::cluster_identity identity{};
     };
     /// All of them, oldest first. Locks that nobody waits for are not visited.
     std::vector<queued_request> waits() const {
@@ -207,16 +224,17 @@ public:
         std::vector<queued_request> requests;
         for (lock_owner const* waiter : waiters_) {
             entry const& e = *waiter->waits_for_;
-            requests.push_back({waiter->id_, std::string(e.key), waiter->wanted_, waiter->waits_since_, {}});
+            requests.push_back(
+                {waiter->id_, std::string(e.key), waiter->wanted_, waiter->waits_since_, {}, waiter->identity_});
             auto& blockers = requests.back().blockers;
             for (auto const& h : e.holders) {
                 if (h.owner != waiter && conflicts(h.mode, waiter->wanted_))
-                    blockers.push_back({h.owner->id_, h.mode, true});
+                    blockers.push_back({h.owner->id_, h.mode, true, h.owner->identity_.id});
             }
             for (lock_owner const* earlier : e.queue) {
                 if (earlier == waiter) break;
                 if (conflicts(earlier->wanted_, waiter->wanted_))
-                    blockers.push_back({earlier->id_, earlier->wanted_, false});
+                    blockers.push_back({earlier->id_, earlier->wanted_, false, earlier->identity_.id});
             }
         }
         return requests;
@@ -319,16 +337,13 @@ private:
         owner.waits_for_ = &e;
         waiters_.push_back(&owner);
         owner.wanted_ = mode;
+        owner.is_victim_ = false;
         owner.waits_since_ = std::chrono::system_clock::now();
         owner.thread_ = thread_number();
         try {
             std::string cycle;
             ++search_;
-            if (reaches(owner, owner, false, cycle)) {
-                throw error(errc::deadlock_detected, "deadlock detected")
-                    .with_detail(cycle)
-                    .with_hint("Run the transaction again; transactions that lock rows in one order never deadlock.");
-            }
+            if (reaches(owner, owner, false, cycle)) throw deadlock(cycle);
             timed_wait const waiting(&wait_times::lock_ns);
             await(hold, owner, timeout, cancel);
         } catch (...) {
@@ -471,12 +486,17 @@ private:
                 std::unique_lock<std::mutex>& hold;
                 ~relock() { hold.lock(); }
             } const at_the_end{hold};
-            wait_(granted, timeout);
-            if (!granted()) throw timed_out(owner);
+            wait_([&] { return granted() || owner.is_victim_; }, timeout);
+            if (!granted() && !owner.is_victim_) throw timed_out(owner);
         }
         bool has_looked_for_thread = false;
-        auto const is_over = [&, breaks = breaks_] { return granted() || breaks_ != breaks; };
+        auto const is_over = [&, breaks = breaks_] { return granted() || breaks_ != breaks || owner.is_victim_; };
         while (!granted()) {
+            if (owner.is_victim_) {
+                ++deadlocks_;
+                throw deadlock(blame(*owner.waits_for_, owner, owner.wanted_) +
+                               "\nThe cycle of waits passes through several Raft groups.");
+            }
             if (is_over()) throw leadership_lost();
             // Interrupts don't know what their session waits for, so the waiter looks at them now and then.
             auto pause = cancel != nullptr ? interrupt_poll : std::chrono::milliseconds::max();
@@ -498,6 +518,12 @@ private:
                 owner.granted_.wait_for(hold, pause, is_over);
             }
         }
+    }
+
+    static error deadlock(std::string detail) {
+        return error(errc::deadlock_detected, "deadlock detected")
+            .with_detail(std::move(detail))
+            .with_hint("Run the transaction again; transactions that lock rows in one order never deadlock.");
     }
 
     error timed_out(lock_owner const& owner) const {

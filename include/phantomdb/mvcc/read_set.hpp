@@ -83,6 +83,9 @@ public:
         a & keys_ & spans_ & widened_ & least_ & greatest_;
     }
 
+    /// The LSNs of commits behind the snapshot's position whose writes were read all the same. They are not stored.
+    std::vector<std::uint64_t> seen_commits;
+
 private:
     struct span {
         std::string from, to;

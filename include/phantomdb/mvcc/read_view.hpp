@@ -3,6 +3,7 @@
 
 #include <phantomdb/mvcc/view_scan.hpp>
 #include <phantomdb/storage/column_cursor.hpp>
+#include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>
 #include <optional>
@@ -159,7 +160,10 @@ public:
     /// Makes readers get even the large values that they do not request. The debugger shows whole rows.
     void read_all_values() { reads_all_values_ = true; }
 
+    /// With several Raft groups, this is only the position in the log of the root group.
     storage::lsn_type lsn() const { return base_.lsn(); }
+    /// See `storage::state_of`.
+    std::uint64_t state() const { return storage::state_of(base_); }
     typename Store::snapshot_type const& base() const { return base_; }
     own_writes const& own() const { return own_; }
 

@@ -223,10 +223,24 @@ public:
     held_transactions& held() { return held_; }
     feed_clock& feed() { return feed_; }
 
+    /// Returns what this shard's log has committed, without other Raft groups. Staged commits are still blocks in it.
+    typename Store::snapshot_type stored() const {
+        return filter_ == nullptr ? store_.snapshot() : filter_->snapshot();
+    }
+    /// Returns `snapshot`, a state of this shard, as readers see it: with the writes of its staged commits.
+    typename Store::snapshot_type with_staged(typename Store::snapshot_type snapshot) const {
+        if (applier_.may_have_staged(snapshot.lsn())) add_overlay(snapshot);
+        return snapshot;
+    }
+    /// See `commit_queue::keep_from`.
+    void keep_commits_from(storage::lsn_type lsn) { queue_.keep_from(lsn); }
+
     // ---- transaction_host ----
 
     typename Store::snapshot_type newest() const override {
-        auto snapshot = filter_ == nullptr ? store_.snapshot() : filter_->snapshot();
+        if (filter_ != nullptr) [[unlikely]]
+            return newest_in_cluster();
+        auto snapshot = store_.snapshot();
         if (applier_.may_have_staged(snapshot.lsn())) [[unlikely]]
             add_overlay(snapshot);
         return snapshot;
@@ -467,6 +481,11 @@ private:
         if constexpr (stages) snapshot = snapshot.through(std::make_shared<overlay_type const>(snapshot));
     }
 
+    [[gnu::noinline]] typename Store::snapshot_type newest_in_cluster() const {
+        auto snapshot = with_staged(filter_->snapshot());
+        group_router<Store>* const groups = this->router();
+        return groups != nullptr ? groups->route(snapshot) : snapshot;
+    }
     staging::merger::services merger_services();
 
     void announce_feed() {

@@ -34,7 +34,7 @@ storage::lsn_type shard<Store, Log, Environment>::commit(commit_request request)
 template <storage::ordered_store Store, class Log, env::environment Environment>
 void shard<Store, Log, Environment>::hold(commit_request request, hold_request how) {
     held_content content{request.batch.bytes(), {}, {}};
-    request.batch = {};
+    request.batch = how.first != nullptr ? *how.first : storage::write_batch();
     if (how.locks != nullptr) content.locks = locks_.held_by(*how.locks);
     if (request.reads != nullptr) content.reads = *std::exchange(request.reads, nullptr);
     request.batch.put(held_label_key(how.label.name), codec::pack(how.label));

@@ -18,6 +18,9 @@
 /// A *remote* transaction runs on a node that does not lead. It is used in the same way; its locks and its commit go through a
 /// `leader_link`, and so they can fail with serialization_failure and 57P03. One that `may_be_remote` finds out whether it is when it
 /// first needs a leader (`choose_leader`), so a change of leader before that does not concern it.
+///
+/// In a cluster with several Raft groups, all of that applies to the root group. A `group_transaction` then decides
+/// which group each lock and each write goes to.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
@@ -75,7 +78,7 @@ public:
           reads_(std::move(other.reads_)),
           writes_(std::move(other.writes_)),
           late_(std::move(other.late_)),
-          staged_(std::move(other.staged_)),
+          rare_(std::move(other.rare_)),
           savepoints_(std::move(other.savepoints_)) {}
     transaction& operator=(transaction&& other) noexcept {
         if (this != &other) {
@@ -113,6 +116,50 @@ public:
     bool is_read_only() const { return options_.read_only; }
     bool has_writes() const { return writes_ != nullptr && (!writes_->tree.empty() || writes_->erased != nullptr); }
     storage::lsn_type snapshot_lsn() const { return snapshot_.lsn(); }
+    /// See `storage::state_of`.
+    std::uint64_t snapshot_state() const { return storage::state_of(snapshot_); }
+    /// Returns false if anything may have been committed since the snapshot.
+    bool has_newest_snapshot() const { return storage::state_of(host_->newest()) == snapshot_state(); }
+    typename Store::snapshot_type const& snapshot() const { return snapshot_; }
+    transaction_options const& options() const { return options_; }
+
+    // ---- several Raft groups ----
+
+    /// Returns null in a database with one log, unless `join_groups` was called.
+    group_transaction<Store>* groups() const {
+        if (rare_ == nullptr && host_->router() == nullptr) [[likely]]
+            return nullptr;
+        return find_groups();
+    }
+    /// Passes locks and the commit to `part`. With null, the transaction keeps only its locks in the root group.
+    void join_groups(std::unique_ptr<group_transaction<Store>> part) { rare().groups = std::move(part); }
+    /// Returns whether locks are taken by calls to other nodes, so that batches of them pay.
+    bool locks_by_calls() const { return is_remote() || groups() != nullptr; }
+    /// Returns whether the leader of the root group, and not the caller, must write the catalog's header and publish
+    /// the catalog. The answer holds for the commit.
+    bool leaves_catalog_to_leader() {
+        if (group_transaction<Store>* const all = groups()) return all->leave_catalog_to_leader(), true;
+        rare().stays_in_root = true;
+        return choose_leader() != nullptr;
+    }
+    /// Returns the owner of the locks in the root group, for a transaction that has chosen this node as its leader.
+    std::unique_ptr<lock_owner>& root_owner() {
+        require_own_epoch();
+        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_, spill_account());
+        return owner_;
+    }
+    // These three are `locks`, `release_locks_since` and `holds` for the root group alone.
+    std::size_t root_locks() const {
+        return owner_ != nullptr ? owner_->locks() : link_ != nullptr ? link_->locks() : 0;
+    }
+    void release_root_locks_since(std::size_t mark) {
+        if (owner_ != nullptr) host_->locks().release_since(*owner_, mark);
+        if (link_ != nullptr) link_->release_since(mark);
+    }
+    bool holds_in_root(std::string_view key, lock_mode mode) const {
+        if (link_ != nullptr) return link_->holds(key, mode);
+        return owner_ != nullptr && host_->locks().holds(*owner_, key, mode);
+    }
 
     /// May be changed before the first statement that needs them, as SET TRANSACTION does; the level through `take_first_snapshot`.
     void set_read_only(bool read_only) { options_.read_only = read_only; }
@@ -133,7 +180,7 @@ public:
     /// What is seen now: the snapshot and the own writes so far.
     view_type view() const { return {snapshot_, own_writes(writes_), reads_.get()}; }
     /// What is committed now, whatever the snapshot, and the own writes. For checks that must not miss anything, under a lock.
-    view_type latest_view() const { return {host_->newest(), own_writes(writes_), nullptr}; }
+    view_type latest_view() const { return {newest_state(), own_writes(writes_), nullptr}; }
 
     /// The same as `view`, but SERIALIZABLE does not count what is read there.
     view_type untracked_view() const { return {snapshot_, own_writes(writes_), nullptr}; }
@@ -171,12 +218,12 @@ public:
         if (writes_ != nullptr) {  // without a view of the own writes: making one would have the next write copy pages
             if (auto const mine = writes_->tree.get(key)) {
                 if (mine->lsn == erased_mark) return std::nullopt;
-                if (codec::looks_split(mine->value) && !is_raw) return joined(host_->newest(), key, *mine);
+                if (codec::looks_split(mine->value) && !is_raw) return joined(newest_state(), key, *mine);
                 return std::string(mine->value);
             }
             if (writes_->hides(key)) return std::nullopt;
         }
-        auto const newest = host_->newest();
+        auto const newest = newest_state();
         if (defers_read(newest, key)) return std::nullopt;
         auto const found = newest.get(key);
         if (found && codec::looks_split(found->value) && !is_raw) return joined(newest, key, *found);
@@ -184,7 +231,7 @@ public:
     }
     /// Whether the newest committed state has `key`, whatever this transaction has written.
     bool is_committed(std::string_view key) const {
-        auto const newest = host_->newest();
+        auto const newest = newest_state();
         return !defers_read(newest, key) && newest.get(key).has_value();
     }
     /// Whether this transaction has put or erased `key`.
@@ -196,6 +243,12 @@ public:
         if (fate_since(seen.base(), key) == row_fate::unchanged) return false;
         // The merge of a staged commit writes a row again without its lock, even below this transaction's own version.
         return is_late(key) || !seen.own() || !seen.own()->get(key);
+    }
+    /// Follows the row that has `key` in `seen` to the transaction's snapshot, as `row_history::follow` does. With
+    /// several Raft groups it follows the row to the present.
+    row_history::outcome follow_row(std::string& key, typename Store::snapshot_type const& seen) const {
+        if (group_transaction<Store>* const all = groups()) return all->follow_row(key, seen);
+        return history().follow(key, seen.lsn(), snapshot_.lsn());
     }
     row_history& history() const { return host_->history(); }
     /// Whether some rows of its snapshot are on other nodes alone.
@@ -291,19 +344,27 @@ public:
                                 lock_wait wait = lock_wait::block) {
         if (collector_ != nullptr && collector_->collect(key, mode, wait)) [[unlikely]]
             return true;
-        if (choose_leader() != nullptr) [[unlikely]]
-            return link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel);
-        require_own_epoch();
-        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_, spill_account());
-        return host_->locks().acquire(*owner_, key, mode, wait, std::chrono::milliseconds(options_.lock_timeout.count),
-                                      options_.cancel);
+        if (group_transaction<Store>* const all = groups()) [[unlikely]]
+            return all->lock(*this, key, mode, wait);
+        if (choose_leader() != nullptr) [[unlikely]] {
+            if (!link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel)) return false;
+        } else if (!host_->locks().acquire(*root_owner(), key, mode, wait,
+                                           std::chrono::milliseconds(options_.lock_timeout.count), options_.cancel)) {
+            return false;
+        }
+        // The key may have moved to another Raft group during the wait.
+        return host_->router() == nullptr || groups() == nullptr || groups()->lock(*this, key, mode, wait);
+    }
+    /// See `leader_link::lock_free_ones`. Requires `locks_by_calls`.
+    void lock_free_ones(std::span<lock_request const> wanted) {
+        if (groups() == nullptr) link_->lock_free_ones(wanted);
+        if (group_transaction<Store>* const all = groups()) all->lock_free_ones(*this, wanted);
     }
 
     /// Takes a lock beside its holder, which has to be the transaction's own session. Not for a remote transaction.
     void share_lock(std::string_view key, lock_mode mode) {
-        require_own_epoch();
-        if (owner_ == nullptr) owner_ = std::make_unique<lock_owner>(id_, spill_account());
-        if (!holds(key, mode)) host_->locks().impose(*owner_, key, mode);
+        lock_owner& owner = *root_owner();
+        if (!holds_in_root(key, mode)) host_->locks().impose(owner, key, mode);
     }
 
     /// Locks a row that the statement has seen, and makes sure that it is still the row it saw: if somebody changed or
@@ -333,17 +394,15 @@ public:
     }
 
     /// How many locks it has taken so far; `release_locks_since` such a mark gives back what came later.
-    std::size_t locks() const { return owner_ != nullptr ? owner_->locks() : link_ != nullptr ? link_->locks() : 0; }
+    std::size_t locks() const { return has_joined() ? rare_->groups->locks(*this) : root_locks(); }
     /// For who has undone everything that was written under these locks.
     void release_locks_since(std::size_t mark) {
-        if (owner_ != nullptr) host_->locks().release_since(*owner_, mark);
-        if (link_ != nullptr) link_->release_since(mark);
+        has_joined() ? rare_->groups->release_locks_since(*this, mark) : release_root_locks_since(mark);
     }
 
     /// Whether this transaction holds `mode` or more on `key`.
     bool holds(std::string_view key, lock_mode mode) const {
-        if (link_ != nullptr) return link_->holds(key, mode);
-        return owner_ != nullptr && host_->locks().holds(*owner_, key, mode);
+        return has_joined() ? rare_->groups->holds(*this, key, mode) : holds_in_root(key, mode);
     }
 
     /// Makes sure that what keeps a row from being inserted is something that this transaction can see. Above READ COMMITTED it may not
@@ -404,7 +463,7 @@ public:
     [[nodiscard]] std::shared_ptr<void> stage() {
         if (writes_ != nullptr && staging::is_large(writes_->tree)) [[unlikely]]
             stage_writes();
-        return staged_;
+        return rare_ != nullptr ? rare_->staged : nullptr;
     }
 
     /// Makes the writes durable and visible, all or none. The transaction is over, also when this throws:
@@ -425,6 +484,28 @@ public:
     }
 
 private:
+    /// Few transactions need these, so the others pay for one pointer.
+    struct rare_parts {
+        std::shared_ptr<staging::commit_writer> staged;
+        std::unique_ptr<group_transaction<Store>> groups;
+        bool stays_in_root = false;  ///< Its commit has begun while there was one group.
+    };
+    rare_parts& rare() const {
+        if (rare_ == nullptr) rare_ = std::make_unique<rare_parts>();
+        return *rare_;
+    }
+    bool has_joined() const { return rare_ != nullptr && rare_->groups != nullptr; }
+    [[gnu::noinline]] group_transaction<Store>* find_groups() const {
+        rare_parts& parts = rare();
+        if (parts.groups == nullptr && !parts.stays_in_root && host_->router() != nullptr)
+            parts.groups = host_->router()->join();
+        return parts.groups.get();
+    }
+    typename Store::snapshot_type newest_state() const {
+        group_transaction<Store>* const all = groups();
+        return all != nullptr ? all->newest(*this) : host_->newest();
+    }
+
     [[gnu::noinline]] void choose_leader_now() {
         auto const here = host_->admit_writer();
         if (!here) {
@@ -444,6 +525,7 @@ private:
             return;
         }
         reads_ = std::make_unique<read_set>();
+        if (group_transaction<Store>* const all = groups()) return all->keep_commits(snapshot_ = host_->newest());
         if (choose_leader() != nullptr) link_->keep_commits();
         snapshot_ = link_ != nullptr ? host_->newest() : host_->begin_serializable(id_);
     }
@@ -475,8 +557,9 @@ private:
                collector_->defer_read(key);
     }
 
-    enum class row_fate : std::uint8_t { unchanged, changed, removed };
     row_fate fate_since(typename Store::snapshot_type const& seen, std::string_view key) const {
+        if (group_transaction<Store>* const all = groups()) [[unlikely]]
+            return all->fate_since(*this, seen, key);
         auto const newest = host_->newest();
         if (newest.lsn() == seen.lsn()) return row_fate::unchanged;
         if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, seen.lsn()))
@@ -496,6 +579,7 @@ private:
     /// Whether others have written `key` since the snapshot.
     bool is_newer_than_snapshot(std::string_view key) const {
         if (has_written(key)) return false;
+        if (groups() != nullptr) return fate_since(snapshot_, key) == row_fate::changed;
         auto const newest = host_->newest();
         auto const now = newest.get(key);
         return now && now->lsn > snapshot_.lsn();
@@ -525,6 +609,7 @@ private:
     [[gnu::noinline]] void stage_writes();
 
     void commit_part(commit_request part);
+    [[gnu::noinline]] storage::lsn_type commit_in_groups();
 
     void finish();
 
@@ -542,7 +627,7 @@ private:
     std::unique_ptr<read_set> reads_;
     std::shared_ptr<write_set> writes_;
     std::unique_ptr<late_writes<transaction>> late_;
-    std::shared_ptr<staging::commit_writer> staged_;
+    mutable std::unique_ptr<rare_parts> rare_;
     std::vector<own_writes> savepoints_;  // empty where nothing had been written
 };
 

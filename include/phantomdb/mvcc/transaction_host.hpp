@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/mvcc/feed_records.hpp>
+#include <phantomdb/mvcc/group_transaction.hpp>
 #include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/leader_link.hpp>
 #include <phantomdb/mvcc/lock_table.hpp>
@@ -9,6 +10,7 @@
 #include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
+#include <atomic>
 #include <memory>
 #include <optional>
 
@@ -32,6 +34,7 @@ struct hold_request {
     held_label const& label;
     std::unique_ptr<lock_owner>& locks;  ///< may be null; the host takes them
     std::size_t most_held = 0;
+    storage::write_batch const* first = nullptr;  ///< These changes are committed ahead of the records.
 };
 
 /// From here on, the memory that the writes and locks of a transaction took is worth giving back to the system.
@@ -76,6 +79,13 @@ public:
     virtual bool can_stage() const { return false; }
     /// See `staging::merger::finish`.
     virtual void finish_staged(std::uint64_t) noexcept {}
+
+    /// Returns null unless the cluster has several Raft groups. Once it is not null, it never changes.
+    group_router<Store>* router() const { return router_.load(std::memory_order_acquire); }
+    void route_by(group_router<Store>& groups) { router_.store(&groups, std::memory_order_release); }
+
+private:
+    std::atomic<group_router<Store>*> router_{nullptr};
 };
 
 }  // namespace phantomdb::mvcc

@@ -34,6 +34,8 @@ inline constexpr object_id large_objects_id = 14;
 // 15: mvcc/staging/records.hpp
 /// Replication origins (sql/replication/origin_records.hpp) and epochs (instance/transaction_ids.hpp).
 inline constexpr object_id origins_and_epochs_id = 17;
+/// Raft groups, their shards and their two-phase commits (cluster/groups/keys.hpp).
+inline constexpr object_id group_records_id = 18;
 
 /// Appends an id as it begins a key.
 inline void append_id(std::string& key, object_id id) {

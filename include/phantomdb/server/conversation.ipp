@@ -328,6 +328,8 @@ void conversation::execute(std::string_view body) {
     ++counters_.statements;
     if (faults_ && !survives_fault()) return;
     bool const was_in_block = faults_ && session_.status() == sql::transaction_status::active;
+    constexpr std::string_view sync_message("S\0\0\0\4", 5);
+    if (!faults_ && message.max_rows == 0 && channel_.unread().starts_with(sync_message)) session_.expect_sync();
     switch (session_.execute(*executed_, message.max_rows, sink)) {
         case sql::session::outcome::suspended: channel_.replies().portal_suspended(); break;
         case sql::session::outcome::complete:

@@ -206,6 +206,8 @@ public:
     /// Runs a portal, for at most `max_rows` rows (0: all). Inside an implicit transaction unless BEGIN was said;
     /// `sync` commits it. Calls `sink.complete` only when complete.
     outcome execute(portal& bound, std::size_t max_rows, result_sink& sink);
+    /// Promises that `sync` follows the next `execute` at once. A follower then commits a write by key in one call.
+    void expect_sync() noexcept;
     /// Sync: ends the implicit transaction (commit, or rollback after an error). May throw (commit can fail).
     void sync(result_sink& sink);
     /// An error reached the client from outside `execute` (a bad message): the transaction, if any, is now failed.

@@ -78,12 +78,27 @@ public:
     /// True only if no commit behind `lsn` has written `key`; false says nothing.
     virtual bool is_unwritten_since(std::string_view key, lsn_type lsn) const = 0;
 
+    /// Returns 0 if the rows come from one log, so that the snapshot's LSN identifies them. Otherwise the result is
+    /// unique among the snapshots of this process, and differs from every LSN.
+    virtual std::uint64_t serial() const { return 0; }
+
     // A staged commit (mvcc/staging/overlay.hpp) is a layer above the rows that the nodes store.
 
     /// Returns the routing below all such layers, or null if the store has all rows.
     virtual routed_rows const* stored_rows() const { return this; }
     virtual bool has_staged_writes(std::string_view, std::string_view) const { return false; }
 };
+
+/// Identifies the commits that a snapshot shows: two snapshots with the same result show the same ones.
+template <class Snapshot>
+std::uint64_t state_of(Snapshot const& snapshot) {
+    if constexpr (requires { snapshot.routed(); }) {
+        if (snapshot.routed() != nullptr) [[unlikely]] {
+            if (std::uint64_t const serial = snapshot.routed()->serial()) return serial;
+        }
+    }
+    return snapshot.lsn();
+}
 
 /// The part of a snapshot's shared state that does not depend on the engines.
 struct snapshot_routing {

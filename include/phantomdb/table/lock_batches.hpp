@@ -29,7 +29,9 @@ public:
     lock_batch& operator=(lock_batch const&) = delete;
 
 protected:
-    explicit lock_batch(sql_transaction& transaction) : transaction_(transaction), link_(transaction.choose_leader()) {
+    explicit lock_batch(sql_transaction& transaction)
+        : transaction_(transaction),
+          locks_by_calls_(transaction.groups() != nullptr || transaction.choose_leader() != nullptr) {
         transaction_.set_collector(this);
     }
     ~lock_batch() { transaction_.set_collector(nullptr); }
@@ -42,7 +44,7 @@ protected:
     }
 
     sql_transaction& transaction_;
-    mvcc::leader_link* const link_;  // null on the leader
+    bool const locks_by_calls_;
     std::vector<mvcc::lock_request> wanted_;
 };
 
@@ -56,7 +58,7 @@ public:
 
     /// A single lock costs one call either way.
     void take_locks() {
-        if (wanted_.size() > 1) link_->lock_free_ones(wanted_);
+        if (wanted_.size() > 1) transaction_.lock_free_ones(wanted_);
     }
     /// Returns false if there were none.
     bool read_keys() const {
@@ -66,7 +68,8 @@ public:
 private:
     bool collect(std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait) override {
         bool const is_repeated = !wanted_.empty() && wanted_.back().key == key && wanted_.back().mode >= mode;
-        if (link_ != nullptr && !is_repeated && !link_->holds(key, mode)) wanted_.push_back({std::string(key), mode});
+        if (locks_by_calls_ && !is_repeated && !transaction_.holds(key, mode))
+            wanted_.push_back({std::string(key), mode});
         return true;
     }
     bool defer_read(std::string_view key) override {
@@ -81,7 +84,7 @@ private:
 /// Whether the locks of a transaction's next changes are worth a rehearsal.
 inline bool takes_locks_in_batches(sql_transaction const& transaction) {
     // Reserved amounts are settled under locks that are really held.
-    return (transaction.is_remote() || transaction.reads_elsewhere()) && !transaction.has_collector() &&
+    return (transaction.locks_by_calls() || transaction.reads_elsewhere()) && !transaction.has_collector() &&
            !transaction.has_late_writes();
 }
 
@@ -94,7 +97,7 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
     bool const is_exclusive = with.exclusive != nullptr && with.exclusive->contains(layout.table->id);
     if (!layout.table->triggers.empty() || (is_exclusive && layout.table->foreign_keys.empty())) return;
     if (layout.table->is_partitioned()) return;  // Its leaves must be locked before their rows.
-    if (count == 1 && !with.transaction.is_remote()) return;
+    if (count == 1 && !with.transaction.locks_by_calls()) return;
     // The first pass takes unread rows for absent, and so does not lock them as parents. The second pass has read them.
     for (int pass = 1;; ++pass) {
         constraint_checks checks;
@@ -111,7 +114,7 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
                 break;
             }
         }
-        if (!run.read_keys() || !with.transaction.is_remote() || pass == 2) return run.take_locks();
+        if (!run.read_keys() || !with.transaction.locks_by_calls() || pass == 2) return run.take_locks();
     }
 }
 
@@ -132,7 +135,7 @@ public:
         auto const batch = std::exchange(wanted_, {});
         is_settling_ = true;
         for (std::span<mvcc::lock_request const> rest = batch; !rest.empty();) {
-            if (link_ != nullptr) link_->lock_free_ones(rest);
+            if (locks_by_calls_) transaction_.lock_free_ones(rest);
             while (!rest.empty() && transaction_.holds(rest.front().key, rest.front().mode)) rest = rest.subspan(1);
             if (!rest.empty()) transaction_.lock(rest.front().key);
         }

@@ -6,6 +6,7 @@
 
 #include <phantomdb/table/leader_questions.hpp>
 #include <phantomdb/table/row_numbers.hpp>
+#include <phantomdb/table/sequence_blocks.hpp>
 #include <phantomdb/table/sequences.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
@@ -82,6 +83,7 @@ public:
     std::int64_t next(schema::sequence_descriptor const& sequence) {
         if (auto const own = own_.find(sequence.id); own != own_.end())
             return (own->second.back() = sequence_states::after(sequence, own->second.back())).last_value;
+        if (sequence_blocks* const blocks = node_blocks()) return blocks->next(link_, sequence);
         sequence_use& use = sequences_[sequence.id];
         if (!use.is_for(sequence)) give_back(sequence.id);
         if (use.block.count == 0) {
@@ -145,7 +147,10 @@ private:
         }
     };
 
+    sequence_blocks* node_blocks() const { return static_cast<sequence_blocks*>(link_.node_attachment); }
+
     void give_back(schema::object_id sequence) {
+        if (sequence_blocks* const blocks = node_blocks()) blocks->give_back(link_, sequence);
         auto const use = sequences_.find(sequence);
         if (use == sequences_.end() || use->second.block.count == 0) return;
         ask_leader(link_, return_numbers{sequence, std::exchange(use->second.block, {})});

@@ -173,7 +173,7 @@ public:
     /// a crash nor by who leads next.
     void commit_ahead(sql_transaction& ahead) {
         std::unique_lock hold(commit_mutex_, std::defer_lock);
-        if (ahead.choose_leader() == nullptr) hold.lock();  // else the leader writes the header anew
+        if (!ahead.leaves_catalog_to_leader()) hold.lock();  // else the leader writes the header anew
         write_header(ahead, version());
         ahead.commit();
     }
@@ -204,7 +204,7 @@ public:
     /// Commits a transaction that changed the catalog, and publishes what it made of it: `next`, with what others have defined since.
     /// Throws what `commit` throws; then nothing is published.
     void commit(sql_transaction& transaction, shared next, own_definitions const& own) {
-        if (transaction.choose_leader() != nullptr) return void(transaction.commit());
+        if (transaction.leaves_catalog_to_leader()) return void(transaction.commit());
         change_in_progress const changing(*this);
         if (shared const newest = current(); newest->version() != own.base->version() || private_versions_ != 0)
             next = joined(*newest, *next, own.objects, new_public_version());

@@ -393,6 +393,10 @@ private:
             schema::append_columns(row_key_, layout.row_key, row);
             return;
         }
+        if (auto* const groups = with_.transaction.groups()) [[unlikely]] {
+            row_key_ = schema::numbered_row_key(layout.table->id, groups->next_row_number());
+            return;
+        }
         if (auto* const remote = remote_counters::of(with_.transaction)) [[unlikely]] {
             row_key_ = schema::numbered_row_key(layout.table->id,
                                                 remote->next_row_number(with_.transaction, layout.table->id));

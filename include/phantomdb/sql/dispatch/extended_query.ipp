@@ -300,6 +300,8 @@ std::int64_t fetch_from_portal(session_core& core, portal& bound, std::int64_t m
 
 }  // namespace
 
+void session::expect_sync() noexcept { state_->running.is_before_commit = true; }
+
 session::outcome session::execute(portal& bound, std::size_t max_rows, result_sink& sink) {
     session_core& core = *state_;
     return guarded(core, &sink, [&] {

@@ -79,6 +79,7 @@ void session::run(std::string_view script, result_sink& sink) {
             bool last = i + 1 == statements.size();
             if (core.block == block_state::idle) core.begin(block_state::implicit);
             core.forget_timeout();
+            core.running.is_before_commit = last;
             std::string tag;
             core.watch.statement(*statements[i], false, [&] {
                 tag = run_statement(core, *statements[i], {}, sink);

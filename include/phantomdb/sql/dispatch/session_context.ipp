@@ -105,8 +105,7 @@ exec::writer_surroundings session_context::writing(exec::sql_transaction& in) {
                arena& memory) { core_.apply_rules(layout, values, nulls, memory); }};
     around.as_replica = settings.active().as_replica;
     // Rows may have changed between the snapshot and the table lock, and only a row lock notices that.
-    if (in.level() != mvcc::isolation::read_committed && !context_->exclusive.empty() &&
-        in.snapshot_lsn() != shared.shard->view().lsn())
+    if (in.level() != mvcc::isolation::read_committed && !context_->exclusive.empty() && !in.has_newest_snapshot())
         around.exclusive = nullptr;
     // A writer that takes no row locks does not report new rows under truncated keys, and WHERE CURRENT OF needs that.
     if (!context_->exclusive.empty() && !context_->edit) {

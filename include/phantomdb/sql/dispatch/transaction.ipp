@@ -270,7 +270,7 @@ void session_core::end_transaction() {
     took_number = false;
     changed.clear();
     savepoints.clear();
-    statement_ran = false;
+    statement_ran = running.is_before_commit = false;
     block = block_state::idle;
     for (auto& [name, one] : client.portals) one->committed = true;
     temporary.after_transaction();

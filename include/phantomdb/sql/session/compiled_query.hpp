@@ -38,6 +38,9 @@ struct compiled_query {
     mutable std::shared_ptr<compiled_query const> portal_plan;
     mutable std::uint64_t uses = 0;
     mutable bool is_running = false;
+    /// sql/dispatch/short_path.hpp keeps these: what the plan allows in a cluster, and how it has fared lately.
+    mutable std::uint8_t short_path = 0, failed_attempts = 0;
+    mutable std::uint16_t skipped_attempts = 0;
     mutable std::optional<bool> is_timed;  ///< whether its operators read a clock: monitor::session_watch decides
     mutable bool is_lookup = false;  ///< each of its operators gives the rows of the result, and so needs no counter
     mutable schema::object_id allowed_to = 0;  ///< the role whose rights on the tables were found to be enough

@@ -18,7 +18,9 @@ class cursor_origin {
 public:
     /// With `locks_rows`, the cursor locks each row that it returns, so other transactions cannot change its key afterwards.
     cursor_origin(exec::sql_view const& view, bool locks_rows)
-        : snapshot_(view.lsn()), writes_(view.own()), locks_rows_(locks_rows) {}
+        : snapshot_(view.state()), writes_(view.own()), locks_rows_(locks_rows) {
+        if (snapshot_ != view.lsn()) groups_ = view.base();
+    }
 
     /// Returns the present key of the row that the cursor has read under `key`, or nothing if the row is known to be deleted.
     /// Throws `serialization_failure` if the row has changed in commits that the history has forgotten, or if another
@@ -32,7 +34,8 @@ private:
     std::optional<std::string> after_commits(exec::sql_transaction& transaction, std::string key) const;
     std::optional<std::string> after_own_moves(exec::sql_transaction& transaction, std::string key) const;
 
-    storage::lsn_type snapshot_;
+    std::uint64_t snapshot_;                            // See `storage::state_of`.
+    std::optional<storage::database_snapshot> groups_;  // With several Raft groups, an LSN is not enough.
     mvcc::own_writes writes_;
     bool locks_rows_;
     // These are the argument of the last `locate`, and the result of its first step.

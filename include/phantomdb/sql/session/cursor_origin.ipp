@@ -27,19 +27,28 @@ bool cursor_origin::is_outdated(exec::sql_transaction& transaction, bool has_cha
 }
 
 std::optional<std::string> cursor_origin::after_commits(exec::sql_transaction& transaction, std::string key) const {
-    if (locks_rows_ || snapshot_ == transaction.snapshot_lsn() || (writes_ && writes_->get(key))) return key;
+    if (locks_rows_ || snapshot_ == transaction.snapshot_state() || (writes_ && writes_->get(key))) return key;
     using outcome = mvcc::row_history::outcome;
+    auto const follow = [&](std::string& row) {
+        if (groups_) return transaction.follow_row(row, *groups_);
+        if (transaction.groups() != nullptr) return outcome::unknown;
+        return transaction.history().follow(row, snapshot_, transaction.snapshot_lsn());
+    };
     std::string table = storage::object_prefix(storage::object_of(key));
-    if (transaction.history().follow(table, snapshot_, transaction.snapshot_lsn()) == outcome::deleted) {
+    if (follow(table) == outcome::deleted) {
         throw error(errc::serialization_failure, "could not serialize access due to concurrent update")
             .with_detail("The table was truncated or rewritten after the cursor was opened.")
             .with_hint("Declare the cursor FOR UPDATE, or run the transaction again.");
     }
-    outcome const found = transaction.history().follow(key, snapshot_, transaction.snapshot_lsn());
+    outcome const found = follow(key);
     if (found == outcome::exists) return key;
     if (found == outcome::deleted) return std::nullopt;
     exec::sql_view const view = transaction.view();
-    if (auto const row = view.base().get(key); row && row->lsn <= snapshot_) return key;
+    if (auto const row = view.base().get(key)) {
+        bool const is_unchanged = groups_ ? !transaction.has_changed_since(exec::sql_view(*groups_, {}, nullptr), key)
+                                          : transaction.groups() == nullptr && row->lsn <= snapshot_;
+        if (is_unchanged) return key;
+    }
     throw error(errc::serialization_failure, "could not serialize access due to concurrent update")
         .with_detail("The row under the cursor was changed too long ago to be followed.")
         .with_hint("Declare the cursor FOR UPDATE, or run the transaction again.");

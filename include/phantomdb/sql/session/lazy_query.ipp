@@ -228,7 +228,8 @@ struct lazy_query::state final : result_sink {
         exec::sql_transaction& transaction = *session.transaction();
         if (!may_restart || take == nullptr || transaction.has_late_writes()) refuse_cursor_restart();
         auto const newest = session.shared.catalog.pair_with_snapshot(nullptr, [&] { transaction.refresh_snapshot(); });
-        if (newest->version() != committed_version || transaction.snapshot_lsn() == view.lsn()) refuse_cursor_restart();
+        if (newest->version() != committed_version || transaction.snapshot_state() == view.state())
+            refuse_cursor_restart();
         view = exec::sql_view(transaction.view().base(), view.own(), nullptr);
         holders = holders_of(session, view);
         to_skip = given;

@@ -15,9 +15,10 @@ class lazy_query;
 
 /// The session's thread uses it. Nested statements share it with the statement that the client sent.
 struct statement_context {
-    std::int64_t time = 0;   ///< The result of statement_timestamp().
-    bool in_script = false;  ///< The statement is one of several in one message, which form a transaction block.
-    literal_scan text;       ///< The simple query; empty if it is not to be cached.
+    std::int64_t time = 0;          ///< The result of statement_timestamp().
+    bool in_script = false;         ///< The statement is one of several in one message, which form a transaction block.
+    bool is_before_commit = false;  ///< The client has already asked for the implicit transaction to end after it.
+    literal_scan text;              ///< The simple query; empty if it is not to be cached.
     arena literal_memory;
     row_block spare_block;  ///< The next sender of rows reuses its memory.
     exec::usage_counters usage;

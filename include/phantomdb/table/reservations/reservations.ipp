@@ -325,7 +325,7 @@ std::shared_ptr<worst_case const> reservation_rules(std::shared_ptr<schema::tabl
 
 bool may_reserve(table_writer const& writer, schema::table_layout const& layout) {
     auto const* const exclusive = writer.surroundings().exclusive;
-    return !writer.transaction().is_remote() && !(exclusive && exclusive->contains(layout.table->id));
+    return !writer.transaction().locks_by_calls() && !(exclusive && exclusive->contains(layout.table->id));
 }
 
 bool reserve(reservation_ledger& ledger, table_writer& writer, call_context& call, worst_case const& rules,

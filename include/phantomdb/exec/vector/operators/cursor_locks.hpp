@@ -27,7 +27,7 @@ struct cursor_locks {
     transaction_source current_transaction;
     std::vector<std::size_t> returned{};  ///< These are the hashes of the keys of the rows that it has returned.
     std::size_t position = 0;             ///< The current run has passed so many rows of `returned`.
-    storage::lsn_type snapshot = 0;       ///< Each run has a later snapshot than the one before.
+    std::uint64_t snapshot = 0;           ///< Each run has another snapshot than the one before.
 
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
@@ -55,7 +55,7 @@ private:
             if (key.null || transaction.lock(key.value.t, table.mode, table.wait)) return row;
             return std::nullopt;
         }
-        if (std::exchange(snapshot, context.shared.view.lsn()) != context.shared.view.lsn()) position = 0;
+        if (std::exchange(snapshot, context.shared.view.state()) != context.shared.view.state()) position = 0;
         if (position < returned.size() && returned[position] == hash_of_keys(row)) {
             ++position;
             return row;

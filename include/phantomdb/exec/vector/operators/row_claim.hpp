@@ -41,7 +41,7 @@ public:
     bool takes_batches() const { return takes_locks_in_batches(transaction_); }
 
     /// Whether the transaction still has the statement's snapshot. `take` and the statements of routines advance it.
-    bool is_on_snapshot() const { return !restarts_ && transaction_.snapshot_lsn() == context_.shared.view.lsn(); }
+    bool is_on_snapshot() const { return !restarts_ && transaction_.snapshot_state() == context_.shared.view.state(); }
     /// Whether `table_writer` notices by itself that a row is no longer as the statement has read it, which saves a call of `take`.
     bool can_write_directly() const {
         table_writer const& writer = context_.shared.writer;
@@ -101,10 +101,10 @@ private:
     version follow(claimed_table const& table, std::string_view key) {
         using outcome = mvcc::row_history::outcome;
         newest_key_ = key;
-        for (storage::lsn_type seen = context_.shared.view.lsn();;) {
-            std::string const locked = newest_key_;
+        for (;;) {
+            std::string const locked = std::exchange(newest_key_, std::string(key));
             transaction_.refresh_snapshot();
-            outcome const found = transaction_.history().follow(newest_key_, seen, transaction_.snapshot_lsn());
+            outcome const found = transaction_.follow_row(newest_key_, context_.shared.view.base());
             if (found == outcome::unknown) return restart();
             if (found == outcome::deleted) return version::skipped;
             if (newest_key_ == locked) break;
@@ -112,16 +112,15 @@ private:
                 throw error(errc::serialization_failure,
                             "tuple to be locked was already moved to another partition due to concurrent update");
             }
-            seen = transaction_.snapshot_lsn();
             if (!transaction_.lock(newest_key_, table.mode, table.wait)) return version::skipped;
         }
         if (transaction_.has_written(newest_key_)) {  // by this very statement, as the row was not locked before it
             if (verb_ != nullptr && context_.shared.writer.has_nested_statements()) throw changed_by_routine(verb_);
             return version::skipped;
         }
-        auto const newest = transaction_.get(newest_key_);
+        auto newest = transaction_.latest(newest_key_);
         if (!newest) return restart();
-        newest_row_ = *newest;
+        newest_row_ = *std::move(newest);
         if (table.mode == mvcc::lock_mode::key_share && newest_key_ == key) {  // only a change of a key concerns it
             auto const seen = context_.shared.view.get(key);
             if (seen && !recheck_.differ_in_keys(key, *seen, newest_row_)) return version::as_read;
