@@ -54,6 +54,6 @@ TEST_CASE("a damaged node file is refused, whatever bit is wrong and wherever it
         CHECK(code_of(wrong) == "XX001");
         CHECK(code_of(text.substr(0, i)) == "XX001");
     }
-    std::string const newer = "phantomdb node 2\nwho knows\n";
+    std::string const newer = "phantomdb node 3\nwho knows\n";
     CHECK(code_of(newer + "crc32c " + std::to_string(codec::crc32c(newer)) + "\n") == "0A000");
 }

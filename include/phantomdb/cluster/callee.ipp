@@ -113,10 +113,29 @@ private:
         append_frame(out_, pong{asked.number});
     }
     void hear(raft::message& m) {
-        // A follower passes on what another node has asked it; everything else is its own.
-        bool const forwarded = m.kind == raft::message_kind::propose || m.kind == raft::message_kind::read_index ||
-                               m.kind == raft::message_kind::transfer_leader;
-        check_names(forwarded ? who_.from : m.from, m.to);
+        check_names(is_forwarded(m) ? who_.from : m.from, m.to);
+        add_parts(m);
+        if (shared_.handlers.message) shared_.handlers.message(std::move(m));
+    }
+    void hear(group_raft_message& wrapped) {
+        check_names(wrapped, is_forwarded(wrapped.body) ? who_.from : wrapped.body.from);
+        add_parts(wrapped.body);
+        if (shared_.handlers.group_message) shared_.handlers.group_message(std::move(wrapped));
+    }
+    void hear(group_image_piece& wrapped) {
+        check_names(wrapped, wrapped.body.from);
+        if (shared_.handlers.group_piece) shared_.handlers.group_piece(std::move(wrapped));
+    }
+    void hear(group_image_reply& wrapped) {
+        check_names(wrapped, wrapped.body.from);
+        if (shared_.handlers.group_piece_reply) shared_.handlers.group_piece_reply(std::move(wrapped));
+    }
+    /// A follower passes on what another node has asked it; everything else is its own.
+    static bool is_forwarded(raft::message const& m) {
+        return m.kind == raft::message_kind::propose || m.kind == raft::message_kind::read_index ||
+               m.kind == raft::message_kind::transfer_leader;
+    }
+    void add_parts(raft::message& m) {
         for (auto& [place, entry] : std::exchange(parts_, {})) {
             raft::wire::require(
                 place < m.entries.size() && m.entries[place].data.empty() && entry.bytes.size() == entry.total,
@@ -124,7 +143,6 @@ private:
             m.entries[place].data = raft::payload(std::move(entry.bytes));
         }
         parts_bytes_ = 0;
-        if (shared_.handlers.message) shared_.handlers.message(std::move(m));
     }
     void hear(entry_part const& part) {
         raft::wire::require(greeted_, "It did not send a handshake.");
@@ -158,6 +176,11 @@ private:
         raft::wire::require(greeted_, "It did not send a handshake.");
         raft::wire::require(from == who_.from, "It is sent in another node's name.");
         raft::wire::require(to == shared_.options.node, "It is for another node.");
+    }
+    template <class Body>
+    void check_names(group_frame<Body> const& wrapped, node_id sender) const {
+        check_names(wrapped.from, wrapped.to);
+        raft::wire::require(number_of(sender) == number_of(who_.from), "It is sent in another node's name.");
     }
 
     void write() {

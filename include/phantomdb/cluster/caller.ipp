@@ -19,7 +19,8 @@ namespace links {
 /// finds it open.
 class caller : public std::enable_shared_from_this<caller> {
 public:
-    using item = std::variant<raft::message, image_piece, image_piece_reply, node_message>;
+    using item = std::variant<raft::message, image_piece, image_piece_reply, node_message, group_raft_message,
+                              group_image_piece, group_image_reply>;
 
     caller(shared_part& shared, node_id node, lane use)
         : shared_(shared), node_(node), use_(use), pause_timer_(shared.loop), resolver_(shared.loop) {}
@@ -104,8 +105,8 @@ public:
         std::uint64_t too_large = 0;
         for (item& each : batch) {
             try {
-                if (is_long(each)) begin_long(std::get<raft::message>(std::move(each)));
-                else append_item(out_, each);
+                if (is_long(each)) begin_long(std::move(each));
+                else if (is_understood(each)) append_item(out_, each);
             } catch (error const& said) {
                 ++too_large;
                 shared_.tell(transport_event::kind::dropped, node_, said.message + ": " + said.detail);
@@ -210,7 +211,7 @@ private:
         out_.clear();
         bool const joins = shared_.options.joins || (shared_.handlers.founds && shared_.handlers.founds());
         append_frame(out_, hello{shared_.options.cluster, shared_.options.node, node_, use_, shared_.process,
-                                 shared_.options.advertise, oldest_protocol_version, protocol_version,
+                                 shared_.options.advertise, shared_.oldest_protocol, protocol_version,
                                  shared_.options.clients, shared_.options.data, joins,
                                  shared_.handlers.known_data ? shared_.handlers.known_data(node_) : 0});
         write();
@@ -241,7 +242,7 @@ private:
     bool hear(frame const& got) {
         if (auto const* reply = std::get_if<hello_reply>(&got); reply && at_ == stage::calling) {
             if (asked_ && reply->why == refusal::same_node) return hear_answer(*reply), false;
-            if (reply->why != refusal::none || reply->protocol < oldest_protocol_version ||
+            if (reply->why != refusal::none || reply->protocol < shared_.oldest_protocol ||
                 reply->protocol > protocol_version) {
                 shared_.tell(transport_event::kind::refused, node_,
                              std::string(name_of(reply->why)) + ": " + reply->message);
@@ -283,7 +284,9 @@ private:
     void write_queue_now() {
         std::string bytes;
         try {
-            for (auto const& [each, room] : queue_) append_item(bytes, each);
+            for (auto const& [each, room] : queue_) {
+                if (is_understood(each)) append_item(bytes, each);
+            }
         } catch (error const&) {  // too large: `send_more` tells so
             return;
         }
@@ -294,6 +297,12 @@ private:
         wire_->put(bytes);
         wire_->write_now();
     }
+    /// The peer may have restarted with an older release since the item was queued.
+    bool is_understood(item const& what) const {
+        return protocol_ >= first_protocol_with_groups ||
+               !(std::holds_alternative<group_raft_message>(what) || std::holds_alternative<group_image_piece>(what) ||
+                 std::holds_alternative<group_image_reply>(what));
+    }
     void append_item(std::string& out, item const& what) const {
         std::visit([&](auto const& value) { append_frame(out, value, shared_.options.limits); }, what);
     }
@@ -301,22 +310,28 @@ private:
     // A message with a long entry goes out in parts, each written before the next one is made: the other lanes share this thread, and
     // a heartbeat that waits for 100 MB to be copied and summed costs the leadership.
 
-    bool is_long(item const& what) const {
-        auto const* const m = std::get_if<raft::message>(&what);
-        return m != nullptr && protocol_ >= 2 && std::any_of(m->entries.begin(), m->entries.end(), [](auto const& e) {
-                   return e.data.size() > part_bytes;
-               });
+    static raft::message* message_in(item& what) {
+        auto* const wrapped = std::get_if<group_raft_message>(&what);
+        return wrapped != nullptr ? &wrapped->body : std::get_if<raft::message>(&what);
     }
-    void begin_long(raft::message m) {
-        std::uint64_t const bytes = raft::size_of(m.entries), limit = shared_.options.limits.message_bytes;
+    bool is_long(item& what) const {
+        raft::message const* const m = message_in(what);
+        return m != nullptr && protocol_ >= 2 && is_understood(what) &&
+               std::any_of(m->entries.begin(), m->entries.end(),
+                           [](auto const& e) { return e.data.size() > part_bytes; });
+    }
+    void begin_long(item what) {
+        std::uint64_t const bytes = raft::size_of(message_in(what)->entries),
+                            limit = shared_.options.limits.message_bytes;
         if (bytes > limit) throw_too_large(bytes, limit);
-        long_ = std::move(m);
+        long_ = std::move(what);
         long_entry_ = 0, long_offset_ = 0;
     }
     /// The next part or, behind the last one, the message itself.
     void append_part() {
-        for (; long_entry_ < long_->entries.size(); ++long_entry_, long_offset_ = 0) {
-            raft::payload& data = long_->entries[long_entry_].data;
+        std::vector<raft::entry>& entries = message_in(*long_)->entries;
+        for (; long_entry_ < entries.size(); ++long_entry_, long_offset_ = 0) {
+            raft::payload& data = entries[long_entry_].data;
             if (data.size() <= part_bytes) continue;
             if (long_offset_ < data.size()) {
                 std::string_view const part = data.view().substr(long_offset_, part_bytes);
@@ -325,7 +340,7 @@ private:
             }
             data = {};
         }
-        append_frame(out_, *long_, shared_.options.limits);
+        append_item(out_, *long_);
         long_.reset();
     }
 
@@ -404,8 +419,8 @@ private:
     tcp::resolver resolver_;
     std::shared_ptr<wire> wire_;
     std::string out_;
-    std::optional<raft::message> long_;  // on its way in parts
-    std::uint32_t long_entry_ = 0;       // what goes out next of it
+    std::optional<item> long_;      // on its way in parts
+    std::uint32_t long_entry_ = 0;  // what goes out next of it
     std::size_t long_offset_ = 0;
     std::uint32_t protocol_ = 0;
     std::uint64_t attempt_ = 0;

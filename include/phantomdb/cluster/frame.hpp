@@ -146,8 +146,23 @@ struct node_message {
     friend bool operator==(node_message const&, node_message const&) = default;
 };
 
+/// Carries `body` between two replicas of a Raft group other than the root, from protocol 5 on. `from` and `to` are
+/// the IDs of nodes, while the body has the group's Raft IDs.
+template <class Body>
+struct group_frame {
+    std::uint32_t group = 0;
+    node_id from = raft::nobody;
+    node_id to = raft::nobody;
+    Body body;
+
+    friend bool operator==(group_frame const&, group_frame const&) = default;
+};
+using group_raft_message = group_frame<raft::message>;
+using group_image_piece = group_frame<image_piece>;
+using group_image_reply = group_frame<image_piece_reply>;
+
 using frame = std::variant<hello, hello_reply, ping, pong, raft::message, image_piece, image_piece_reply, entry_part,
-                           node_message>;
+                           node_message, group_raft_message, group_image_piece, group_image_reply>;
 
 /// In the order of `frame`'s alternatives. Numbers are for ever; new ones come at the end.
 enum class frame_kind : std::uint8_t {
@@ -159,7 +174,10 @@ enum class frame_kind : std::uint8_t {
     image_piece,
     image_piece_reply,
     entry_part,
-    node_message
+    node_message,
+    group_raft_message,
+    group_image_piece,
+    group_image_reply
 };
 
 inline constexpr unsigned frame_format = 1;
@@ -177,9 +195,9 @@ struct frame_limits {
     static constexpr std::uint32_t small_bytes = 16u << 10;
 
     constexpr std::uint32_t of(frame_kind kind) const {
-        if (kind == frame_kind::message) return message_bytes;
-        bool const is_piece =
-            kind == frame_kind::image_piece || kind == frame_kind::entry_part || kind == frame_kind::node_message;
+        if (kind == frame_kind::message || kind == frame_kind::group_raft_message) return message_bytes;
+        bool const is_piece = kind == frame_kind::image_piece || kind == frame_kind::entry_part ||
+                              kind == frame_kind::node_message || kind == frame_kind::group_image_piece;
         return is_piece ? piece_bytes : small_bytes;
     }
 };
@@ -234,6 +252,12 @@ void serialize(Archive& archive, node_message& message, unsigned) {
     archive & message.from & message.to;
     raft::wire::enumerator(archive, message.topic, message_topic::status);
     archive & message.bytes;
+}
+template <class Archive, class Body>
+void serialize(Archive& archive, group_frame<Body>& wrapped, unsigned) {
+    archive & wrapped.group & wrapped.from & wrapped.to & wrapped.body;
+    if constexpr (Archive::is_loading::value)
+        raft::wire::require(wrapped.group != 0, "It names the root group, whose frames have no group.");
 }
 
 namespace detail {

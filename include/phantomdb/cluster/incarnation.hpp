@@ -47,6 +47,7 @@ node_file begin_anew(Environment& environment, std::string const& directory, nod
     self.node = next_incarnation(environment, self.node);
     self.data = 0;
     self.joins = true;
+    self.replicas.clear();
     // First: without it, a node that has nothing would found a cluster.
     store_node_file(environment, directory, self);
     return self;
@@ -56,7 +57,7 @@ template <env::environment Environment>
 void put_aside(Environment& environment, std::string const& directory, node_file& self) {
     std::string const folder = env::join(directory, self.aside);
     environment.create_directory(folder);
-    for (std::string_view const part : {"store", "raft", "image"}) {
+    for (std::string_view const part : {"store", "raft", "image", "groups"}) {
         std::string const from = env::join(directory, part);
         if (environment.exists(from)) environment.rename(from, env::join(folder, part));
     }

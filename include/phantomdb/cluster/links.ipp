@@ -5,6 +5,7 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include <atomic>
 #include <mutex>
 #include <random>
 
@@ -23,13 +24,17 @@ struct shared_part {
     mutable std::mutex mutex;     // guards queues, statistics and the table of peers
     transport_statistics totals;  // without peers
     std::uint16_t port = 0;
-    std::function<void(node_id, std::uint32_t protocol)> on_agreed;  ///< the urgent lane to a peer is open
+    std::atomic<std::uint32_t> oldest_protocol{oldest_protocol_version};  ///< Peers must speak at least this version.
+    std::function<void(node_id, std::uint32_t protocol)> on_agreed;       ///< the urgent lane to a peer is open
 
     void tell(transport_event::kind what, node_id node, std::string text) const {
         if (handlers.event) handlers.event({what, node, std::move(text)});
     }
     bool encrypts() const { return options.tls.has_value(); }
 };
+
+constexpr std::string_view needs_groups =
+    "this cluster has several Raft groups, which the older version of PhantomDB does not support; upgrade that node";
 
 std::string name_of_lane(lane use) { return use == lane::urgent ? "urgent" : use == lane::bulk ? "bulk" : "calls"; }
 

@@ -11,7 +11,10 @@
 ///     aside damaged-1
 ///     peer 1 970283746152837465 10.0.0.1:7000
 ///     place 1 eu/a
+///     replica 3 4294967298
 ///     crc32c 2914873620
+///
+/// The format is 2 once the cluster has had several Raft groups, so that older releases refuse the directory.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
@@ -46,6 +49,9 @@ struct node_file {
     std::string aside;       ///< where what was stored before is being put; empty: all is in place
     std::map<raft::node_id, known_peer> peers;
     std::map<raft::node_id, std::string> places{};  ///< as others have reported them; empty: without a place
+    bool has_groups = false;                        ///< The node has seen a Raft group other than the root.
+    /// Maps a group to the Raft ID under which this node may have voted or stored entries there.
+    std::map<std::uint32_t, raft::node_id> replicas{};
 
     friend bool operator==(node_file const&, node_file const&) = default;
 };
@@ -53,25 +59,28 @@ struct node_file {
 namespace detail {
 
 inline constexpr std::string_view node_file_head = "phantomdb node 1\n";
+inline constexpr std::string_view node_file_head_with_groups = "phantomdb node 2\n";
 
 }  // namespace detail
 
 inline std::string text_of(node_file const& file) {
     std::ostringstream out;
-    out << detail::node_file_head << "cluster " << file.cluster << "\nnode " << file.node << "\ndata " << file.data
-        << '\n';
+    out << (file.has_groups ? detail::node_file_head_with_groups : detail::node_file_head) << "cluster " << file.cluster
+        << "\nnode " << file.node << "\ndata " << file.data << '\n';
     if (file.joins) out << "joins\n";
     if (!file.aside.empty()) out << "aside " << file.aside << '\n';
     for (auto const& [node, peer] : file.peers)
         out << "peer " << node << ' ' << peer.data << ' ' << (peer.address.empty() ? "-" : peer.address) << '\n';
     for (auto const& [node, where] : file.places) out << "place " << node << ' ' << where << '\n';
+    for (auto const& [group, id] : file.replicas) out << "replica " << group << ' ' << id << '\n';
     std::string text = out.str();
     return text + "crc32c " + std::to_string(codec::crc32c(text)) + '\n';
 }
 
 /// Throws data_corrupted for other texts, feature_not_supported for one of another version.
 inline node_file read_node_file(std::string const& text, std::string const& path) {
-    std::string_view constexpr head = detail::node_file_head;
+    bool const has_groups = text.starts_with(detail::node_file_head_with_groups);
+    std::string_view const head = has_groups ? detail::node_file_head_with_groups : detail::node_file_head;
     std::size_t const end = text.rfind("crc32c ");
     bool const sound =
         text.starts_with("phantomdb node ") && end != text.npos &&
@@ -83,6 +92,7 @@ inline node_file read_node_file(std::string const& text, std::string const& path
     if (!text.starts_with(head))
         throw error(errc::feature_not_supported, "file \"" + path + "\" is of another version of PhantomDB");
     node_file made;
+    made.has_groups = has_groups;
     std::istringstream lines(text.substr(head.size(), end - head.size()));
     for (std::string line; std::getline(lines, line);) {
         std::istringstream words(line);
@@ -108,6 +118,10 @@ inline node_file read_node_file(std::string const& text, std::string const& path
             raft::node_id node = raft::nobody;
             words >> node;
             words >> made.places[node];
+        } else if (word == "replica") {
+            std::uint32_t group = 0;
+            words >> group;
+            words >> made.replicas[group];
         }
     }
     return made;

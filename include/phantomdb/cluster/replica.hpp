@@ -19,6 +19,7 @@
 ///
 /// 5. Who has lost what it had stored, or finds it damaged, begins anew (`incarnation.hpp`).
 /// 6. The leader moves votes and leadership to where the goals want them (`steward.hpp`).
+/// 7. A node has a replica of the root group, and may have replicas of other groups. All that differs is in `replica_role.hpp`.
 ///
 /// Nodes are named by their numbers here, other than in `raft/`, where an id also says which incarnation.
 ///
@@ -45,6 +46,9 @@
 #include <vector>
 
 namespace phantomdb::cluster {
+
+class group_transport;
+class replica_role;
 
 /// What a replica has applied: a shard and what is kept in memory of it. Called on the replica's threads, or on one that waits for a commit.
 class state_machine {
@@ -100,6 +104,7 @@ struct replica_event {
     raft::term_number term = 0;
     node_id node = raft::nobody;  ///< the leader, or whom it is about
     std::string text;
+    group_id group = root_group;
 };
 std::string_view name_of(replica_event::kind what);
 
@@ -153,6 +158,8 @@ class replica {
 public:
     /// Listens for the others from now on. Throws as `transport`.
     explicit replica(replica_options options);
+    /// Makes a replica whose network and membership come from `role`.
+    replica(replica_options options, std::unique_ptr<replica_role> role);
     ~replica();
     replica(replica const&) = delete;
     replica& operator=(replica const&) = delete;
@@ -215,8 +222,14 @@ public:
     /// Whether this node drains and has no lead to hand over any more: its clients should go elsewhere. Takes no lock.
     bool sheds_sessions() const;
 
-private:
+    /// Returns what the node's other groups borrow from the root's replica. The log must be open.
+    group_transport& groups() const;
+    /// Returns the options that the replica runs with. The log must be open.
+    replica_options const& options() const;
+
     struct state;
+
+private:
     std::shared_ptr<log_times> const times_;
     std::shared_ptr<state> state_;
 };

@@ -82,6 +82,9 @@ struct transport_handlers {
     std::function<void(image_piece)> piece;
     std::function<void(image_piece_reply)> piece_reply;
     std::function<void(node_message)> other;
+    std::function<void(group_raft_message)> group_message;
+    std::function<void(group_image_piece)> group_piece;
+    std::function<void(group_image_reply)> group_piece_reply;
     std::function<void(node_id)> unreachable;  ///< something of Raft that was sent to it is lost
     std::function<void(transport_event const&)> event;
 };
@@ -135,6 +138,13 @@ public:
     bool send(image_piece piece);
     bool send(image_piece_reply reply);
     bool send(node_message message);  ///< false, too, toward a node of protocol 2 or older
+    /// These three also return false for a node whose protocol is not known to have groups.
+    bool send(std::vector<group_raft_message> messages);
+    bool send(group_image_piece piece);
+    bool send(group_image_reply reply);
+
+    /// Disconnects the peers whose protocol has no Raft groups, and refuses them from now on.
+    void require_groups();
 
     /// Finds out who is at an address, however long it takes; `met` is told. 22023 for what is no address.
     void ask(std::string const& address);

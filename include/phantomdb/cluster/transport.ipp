@@ -23,6 +23,7 @@ namespace links {
 struct postage {
     lane use;
     std::size_t bytes;
+    std::uint32_t protocol = 0;  ///< The peer must be known to speak at least this version.
 };
 postage postage_of(raft::message const& m) {
     return {raft::is_urgent(m.kind) ? lane::urgent : lane::bulk,
@@ -31,6 +32,12 @@ postage postage_of(raft::message const& m) {
 postage postage_of(image_piece const& piece) { return {lane::bulk, 128 + piece.bytes.size()}; }
 postage postage_of(image_piece_reply const& reply) { return {lane::urgent, 64 + reply.message.size()}; }
 postage postage_of(node_message const& message) { return {lane::calls, 64 + message.bytes.size()}; }
+template <class Body>
+postage postage_of(group_frame<Body> const& wrapped) {
+    postage made = postage_of(wrapped.body);
+    made.protocol = first_protocol_with_groups;
+    return made;
+}
 
 }  // namespace links
 
@@ -217,6 +224,22 @@ struct transport::state : shared_part {
         }
     }
 
+    void disconnect_peers_without_groups() {
+        for (auto const& each : callees) {
+            if (each->greeted() && each->who().newest_protocol < first_protocol_with_groups)
+                each->end(std::string(needs_groups));
+        }
+        std::vector<std::pair<std::shared_ptr<caller>, std::string>> outdated;
+        {
+            std::lock_guard const hold(mutex);
+            for (auto const& [node, known] : peers) {
+                if (known.protocol == 0 || known.protocol >= first_protocol_with_groups) continue;
+                for (auto& each : known.lanes()) outdated.emplace_back(std::move(each), known.address);
+            }
+        }
+        for (auto const& [each, address] : outdated) each->call(address);
+    }
+
     /// Returns whether all are taken.
     template <class Item>
     bool send(std::span<Item> items) {
@@ -226,9 +249,10 @@ struct transport::state : shared_part {
         std::unique_lock hold(mutex);
         bool are_taken = true;
         for (Item& item : items) {
-            auto const [use, bytes] = postage_of(item);
+            auto const [use, bytes, protocol] = postage_of(item);
             auto const found = peers.find(item.to);
-            auto way = found != peers.end() && !stopped ? found->second.way(use) : nullptr;
+            bool const is_understood = found != peers.end() && found->second.protocol >= protocol;
+            auto way = is_understood && !stopped ? found->second.way(use) : nullptr;
             if (way == nullptr || !way->offer(std::move(item), bytes)) are_taken = false;
             else if (std::ranges::find(lanes, way) == lanes.end()) lanes.push_back(std::move(way));
         }
@@ -278,6 +302,7 @@ struct transport::state : shared_part {
             return refuse(refusal::wrong_protocol, "protocols " + std::to_string(oldest_protocol_version) + " to " +
                                                        std::to_string(protocol_version) + " are spoken here");
         }
+        if (said.newest_protocol < oldest_protocol) return refuse(refusal::wrong_protocol, std::string(needs_groups));
         if (said.cluster != options.cluster) {
             return refuse(refusal::wrong_cluster, "this is a node of \"" + options.cluster + "\"");
         }
@@ -373,6 +398,14 @@ bool transport::send(raft::message message) { return state_->send(std::span(&mes
 bool transport::send(image_piece piece) { return state_->send(std::span(&piece, 1)); }
 bool transport::send(image_piece_reply reply) { return state_->send(std::span(&reply, 1)); }
 bool transport::send(node_message message) { return state_->send(std::span(&message, 1)); }
+bool transport::send(std::vector<group_raft_message> messages) { return state_->send(std::span(messages)); }
+bool transport::send(group_image_piece piece) { return state_->send(std::span(&piece, 1)); }
+bool transport::send(group_image_reply reply) { return state_->send(std::span(&reply, 1)); }
+
+void transport::require_groups() {
+    if (state_->oldest_protocol.exchange(first_protocol_with_groups) == first_protocol_with_groups) return;
+    asio::post(state_->loop, [state = state_.get()] { state->disconnect_peers_without_groups(); });
+}
 
 void transport::ask(std::string const& address) {
     state::check_address(raft::nobody, address);

@@ -46,6 +46,11 @@ typename Environment::lock_type lock_directory(Environment& environment, std::st
                     "directory \"" + directory + "\" belongs to a node of a cluster")
             .with_hint("Start phantomd on it with the --node-id it had.");
     }
+    if (!in_group && environment.exists(env::join(directory, "raft"))) {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "directory \"" + directory + "\" holds a replica of a Raft group of a cluster")
+            .with_hint("Start phantomd on the node's data directory, and connect to that server.");
+    }
     return environment.lock(env::join(directory, "lock"));
 }
 

@@ -159,7 +159,7 @@ public:
     }
 
     /// Puts in force what can change while the shard is open: when checkpoints are written, what the background may write, the
-    /// memory for changes of the LSM engine, and whether files of the log are used again. The cache, and whether files are synced,
+    /// memory for changes of the LSM engine, and whether files of the log are used again. The cache (but for its share), and whether files are synced,
     /// stay as they were opened. Throws io_error where a file that is not to be used again cannot be removed.
     void tune(store_tuning const& tuning) {
         checkpoints_.let_log_grow(tuning.checkpoint_log_bytes);

@@ -18,7 +18,7 @@
 
 namespace phantomdb::storage {
 
-/// What a store may use. Stores that offer `tune(options)` take over the write buffer and the limit of the background while they
+/// What a store may use. Stores that offer `tune(options)` take over the write buffer, `cache_share` and the limit of the background while they
 /// are open, from any thread; the rest is settled when they are opened.
 struct store_options {
     std::uint64_t cache_bytes = std::uint64_t{256} << 20;        ///< memory for pages and blocks read from files
@@ -30,6 +30,8 @@ struct store_options {
     std::function<void(lsn_type)> before_durable{};
     /// In a hybrid store, it further limits the cache of the LSM store and that of hash indexes.
     std::uint64_t side_cache_bytes = UINT64_MAX;
+    /// The caches use only this fraction of their bytes, because other stores of the process have the rest.
+    double cache_share = 1;
 
     store_options of_side_engine() const {
         store_options side = *this;
