@@ -64,6 +64,13 @@ struct placement_goals {
     std::optional<std::uint32_t> copies{};
     std::optional<std::uint64_t> shard_bytes{};
 
+    // These have records of their own (sql/shards/cluster_goals.hpp), which older nodes ignore.
+
+    /// The number of Raft groups; 0 stands for `auto`. Without a value, the cluster keeps the groups that it has.
+    std::optional<std::uint32_t> groups{};
+    /// The cluster began as a single server. Its second node does not vote until there is a third.
+    bool avoids_two_voters = false;
+
     /// Whether places matter for who votes.
     bool is_stated() const { return survive || !home_region.empty(); }
     failure_domain domain() const { return survive.value_or(failure_domain::node); }

@@ -56,6 +56,9 @@ public:
     /// Reads the files again. False where nothing could be taken over.
     bool reload();
 
+    /// Replaces the built-in value of a setting. Sessions take it over as they do after `reload`.
+    void set_default(std::string_view name, std::string const& value);
+
     /// ALTER SYSTEM SET and RESET (no value), for the next reload. 42704, 22023, 55P02.
     void alter_system(std::string_view name, std::optional<std::string> const& value);
     void alter_system_reset_all();
@@ -74,6 +77,7 @@ private:
 
     std::string directory_, file_, automatic_file_;
     std::map<std::string, std::string> command_line_;
+    configured_values defaults_;  // `writing_` guards them.
     mutable env::native environment_;
     mutable std::mutex mutex_;  // guards `current_`
     std::mutex writing_;        // one ALTER SYSTEM or reload at a time

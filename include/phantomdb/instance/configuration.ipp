@@ -222,7 +222,20 @@ std::shared_ptr<configuration::snapshot const> configuration::judge(snapshot con
                                       0,
                                       false};
     }
+    made->values.insert(defaults_.begin(), defaults_.end());
     return made;
+}
+
+void configuration::set_default(std::string_view name, std::string const& value) {
+    std::lock_guard const one(writing_);
+    defaults_[key_of(name)].text = value;
+    auto next = std::make_shared<snapshot>(*now());
+    ++next->version;
+    if (configured_value& entry = next->values[key_of(name)]; entry.source == setting_source::built_in)
+        entry.text = value;
+    std::lock_guard const hold(mutex_);
+    current_ = std::move(next);
+    version_.store(current_->version, std::memory_order_release);
 }
 
 bool configuration::reload() {

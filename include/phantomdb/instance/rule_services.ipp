@@ -90,6 +90,7 @@ public:
                 throw error(errc::feature_not_supported, "functions about sagas need a SQL session to run in");
             case function_id::remove_node:
             case function_id::transfer_leadership:
+            case function_id::start_cluster:
             case function_id::set_goal:
             case function_id::drain_node:
             case function_id::undrain_node:

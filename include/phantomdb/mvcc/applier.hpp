@@ -126,6 +126,9 @@ public:
     /// Nothing is applied while the caller keeps this: for what the store wants done in the place of `apply`.
     [[nodiscard]] std::unique_lock<std::mutex> pause() { return std::unique_lock(mutex_); }
 
+    /// Requires `pause`.
+    void use_filter(store_filter<Store>& filter) { filter_ = &filter; }
+
     row_history& history() { return history_; }
     /// The caller keeps a `pause` while it uses the list.
     std::vector<key_watch*>& watches() { return watches_; }
@@ -198,7 +201,7 @@ private:
     }
 
     Store& store_;
-    store_filter<Store>* const filter_;
+    store_filter<Store>* filter_;
     commit_queue& queue_;
     change_counts& changes_;
     foreign_listener const around_foreign_;

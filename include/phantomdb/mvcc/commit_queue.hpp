@@ -88,6 +88,9 @@ public:
         }
     }
 
+    /// Returns once a commit that was inside `enter` has left it.
+    void await_entering() { std::lock_guard const hold(mutex_); }
+
     /// Validates as `enter` does. Until `unprotect`, no SERIALIZABLE transaction commits a change of what this one has read. Held ones
     /// may commit in any order, so it must not have read what one of them writes, either. Throws serialization_failure.
     void protect(std::shared_ptr<held_footprint const> const& footprint, storage::lsn_type snapshot) {

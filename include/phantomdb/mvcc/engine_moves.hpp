@@ -91,6 +91,9 @@ public:
         }
     }
 
+    /// No move begins while the caller keeps the lock. It does not own its mutex if a move is running.
+    [[nodiscard]] std::unique_lock<std::mutex> try_pause() { return std::unique_lock(mutex_, std::try_to_lock); }
+
     /// Objects moved.
     std::uint64_t count() const { return count_.load(std::memory_order_relaxed); }
 

@@ -22,6 +22,7 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/config.hpp>
+#include <phantomdb/base/late_pointer.hpp>
 #include <phantomdb/env/heap.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/native.hpp>
@@ -137,11 +138,12 @@ public:
     /// Moves an object to another engine while it is read and written (mvcc/store_services.hpp); returns when it is there. What it
     /// was asked to be in stays as it is: that is for DDL to say. Nothing happens where the object is there already, where
     /// the store may choose, or where all is in memory. Any thread; one move at a time, a second caller waits. On error
-    /// (io_error, disk_full, what `progress` throws) the object stays where it was. Only where it `moves_online()`.
+    /// (io_error, disk_full, what `progress` throws) the object stays where it was. It throws 40001 unless it `moves_online()`.
     void move_object(std::uint32_t object, codec::engine target, move_progress const& progress = {})
         requires has_engines
     {
-        PHANTOMDB_ASSERT(moves_online());
+        if (!moves_online())
+            throw error(errc::serialization_failure, "this server has just become a node of a cluster");
         moves_.move(object, target, progress);
     }
 
@@ -313,6 +315,7 @@ public:
 
     /// This process is the only one that appends, from now on and until the epoch ends; everything before is applied.
     void begin_epoch() {
+        if (continues_epoch_.exchange(false)) return;
         queue_.begin_epoch();
         merger_.note_work();
         restore_held();
@@ -326,6 +329,29 @@ public:
     {
         applier_.install_image(environment_, file, lsn);
         changes_.count_all_as_changed();
+    }
+
+    // ---- for a single server that becomes the first node of a cluster ----
+
+    Log& log() { return *log_; }
+    /// See `engine_moves::try_pause`.
+    [[nodiscard]] std::unique_lock<std::mutex> try_pause_moves() { return moves_.try_pause(); }
+    /// Syncs and applies all that the log has, and returns its last LSN. The log must not accept any more commits.
+    storage::lsn_type drain_commits() {
+        queue_.await_entering();
+        storage::lsn_type const last = log_->last();
+        log_->wait_durable(last);
+        applier_.apply_up_to(last, *log_);
+        return last;
+    }
+    /// Installs the filter of a node. The next `begin_epoch` keeps the locks and the history of open transactions.
+    void continue_in_group(std::unique_ptr<store_filter<Store>> filter) {
+        auto const paused = applier_.pause();
+        filter->open(store_);
+        applier_.use_filter(*filter);
+        filter_.prepare(std::move(filter));
+        filter_.publish();
+        continues_epoch_ = true;
     }
 
     // ---- for a filter that puts rows into the store which are in no log ----
@@ -469,7 +495,7 @@ private:
 
     // ---- committing ----
 
-    /// Returns 0, and does nothing, if `ticket` is no longer valid.
+    /// Returns 0, and does nothing, if `ticket` is no longer valid or the log was paused.
     storage::lsn_type log_and_apply(commit_request const& request, std::shared_ptr<storage::write_batch> const& batch,
                                     std::optional<staging::merger::ticket> ticket);
 
@@ -526,13 +552,13 @@ private:
     std::shared_ptr<storage::spill_account> const spill_account_ =
         options_.in_memory ? nullptr : std::make_shared<storage::spill_account>(spill_folder_);
     Store store_;
-    std::unique_ptr<store_filter<Store>> const filter_;
+    late_pointer<store_filter<Store>> filter_;
     std::unique_ptr<Log> log_;
     lock_table locks_;
     std::atomic<std::uint64_t> next_transaction_{1};
     std::function<std::unique_ptr<leader_link>()> make_link_;
     std::atomic<std::uint64_t> admitted_writers_{0};
-    std::atomic<bool> hands_over_{false};
+    std::atomic<bool> hands_over_{false}, continues_epoch_{false};
 
     commit_queue queue_;
     feed_clock feed_;

@@ -71,7 +71,10 @@ storage::lsn_type shard<Store, Log, Environment>::log_and_apply(commit_request c
     };
     storage::lsn_type const lsn =
         queue_.enter(batch, request.snapshot, request.reads, log, request.late ? request.late->keys : nullptr);
-    if (lsn == 0) return 0;
+    if (lsn == 0) [[unlikely]] {
+        if constexpr (has_any_log) log_->await_turn(request.epoch);
+        return 0;
+    }
     if (request.late) request.late->on_logged(lsn);
     wait_for_log(lsn, request);
     if (!log_applies()) applier_.apply_up_to(lsn, *log_);
@@ -87,13 +90,16 @@ storage::lsn_type shard<Store, Log, Environment>::commit_staging(commit_request 
                                                                  std::shared_ptr<storage::write_batch> const& batch,
                                                                  staging::batch_role role) {
     storage::lsn_type lsn = 0;
+    auto const log = [&] {
+        while (lsn == 0) lsn = log_and_apply(request, batch, std::nullopt);
+    };
     if (role == staging::batch_role::commit_record) {
-        merger_.commit_record(*batch, request.epoch, [&] { lsn = log_and_apply(request, batch, std::nullopt); });
+        merger_.commit_record(*batch, request.epoch, log);
         commits_.fetch_add(1, std::memory_order_relaxed);
         return lsn;
     }
     if (filter_ != nullptr) filter_->admit(staging::writes_in_part(*batch));
-    lsn = log_and_apply(request, batch, std::nullopt);
+    log();
     queue_.forget(*batch);
     merger_.note_work();
     return lsn;

@@ -132,6 +132,7 @@
     PHANTOMDB_SAGA_FUNCTIONS(X)                                                                \
     X(remove_node, "phantom.remove_node", (int8), void_, volatile_)                            \
     X(transfer_leadership, "phantom.transfer_leadership", (int8), void_, volatile_)            \
+    X(start_cluster, "phantom.start_cluster", (text), void_, volatile_)                        \
     X(set_goal, "phantom.set_goal", (text, text), void_, nonstrict | volatile_)                \
     X(drain_node, "phantom.drain_node", (int8), void_, volatile_)                              \
     X(undrain_node, "phantom.undrain_node", (int8), void_, volatile_)                          \

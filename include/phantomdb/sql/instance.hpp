@@ -24,6 +24,7 @@ struct replica_options;
 
 namespace phantomdb::sql {
 
+class cluster_starter;
 struct configuration_line;
 
 struct instance_options {
@@ -45,6 +46,8 @@ struct instance_options {
     mvcc::background_listener on_background_event;
     /// Makes this a node of a group: its log and part of its directory are the replica's. `directory` of its options is set here.
     std::shared_ptr<cluster::replica_options const> replica;
+    /// It lets `phantom.start_cluster` turn a single server into a node. Without it, that function is refused.
+    std::shared_ptr<cluster_starter> starter;
     /// Asked while a node waits for its group; true gives up, with 57P01.
     std::function<bool()> gives_up;
 };

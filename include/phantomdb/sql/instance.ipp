@@ -111,6 +111,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       closes{engine, engine.shard == nullptr},
       shard(open_shard(std::move(directory), options)),
       replicated(replica ? std::make_unique<replicated_instance>(*this) : nullptr),
+      starter(options.starter),
       catalog(open_catalog(options)),
       numbers(engine.numbers),
       sequences(*engine.sequences) {

@@ -1,6 +1,7 @@
 /// @file Defines `instance::shared_state`: what the sessions of a data directory share. Private to the library.
 #pragma once
 
+#include <phantomdb/base/late_pointer.hpp>
 #include <phantomdb/env/worker_pool.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
@@ -83,7 +84,7 @@ struct instance::shared_state {
     std::map<std::string, std::string> given;     ///< settings of who opened it, by name
     sql::configuration configuration;             ///< before what is opened by it
     std::unique_ptr<monitor::records> monitored;  ///< before the replica and the shard, which report to it
-    std::unique_ptr<cluster::replica> replica;    ///< null where the log is this machine's
+    late_pointer<cluster::replica> replica;       ///< null while the log is this machine's
     /// Where opening fails half-way, the shard ends before the replica, which may have its log.
     struct closing {
         data_directory::engine& of;
@@ -93,7 +94,8 @@ struct instance::shared_state {
         }
     } closes;
     std::unique_ptr<mvcc::local_shard>& shard;
-    std::unique_ptr<replicated_instance> replicated;
+    late_pointer<replicated_instance> replicated;
+    std::shared_ptr<cluster_starter> const starter;  ///< It may be null.
     exec::stored_catalog& catalog;
     exec::row_numbers& numbers;
     exec::sequence_states& sequences;
@@ -130,6 +132,8 @@ struct instance::shared_state {
     std::string describe_key(std::string_view key) const;
 
 private:
+    friend class cluster_starter;
+
     std::unique_ptr<cluster::replica> replica_of(std::string const& directory, instance_options const& options) const;
     std::unique_ptr<mvcc::local_shard>& open_shard(std::string directory, instance_options const& options);
     exec::stored_catalog& open_catalog(instance_options const& options);

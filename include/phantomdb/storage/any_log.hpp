@@ -6,6 +6,7 @@
 
 #include <phantomdb/storage/commit_log.hpp>
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -32,10 +33,14 @@ public:
     /// A commit is taken only in the epoch in which its transaction began: everything it read and locked was decided by this
     /// process alone, and by nobody else meanwhile.
     using epoch_type = std::uint64_t;
+    /// The epoch of a local log. It is the term of a Raft group's first leader, so open transactions can still commit
+    /// after a single server has become that leader.
+    static constexpr epoch_type local_epoch = 2;
 
     virtual ~log_kind() = default;
     /// Waits while the log takes nothing for a moment. `append` itself is called under locks that others need, and must not.
     virtual void await_turn(epoch_type) {}
+    /// May return 0 instead of waiting. The caller then calls `await_turn` and tries again.
     virtual lsn_type append(std::string_view payload, epoch_type epoch) = 0;
     /// For a record that must not be kept without these earlier ones. A log that can go on behind a refused record has to override this.
     virtual lsn_type append_behind(std::span<lsn_type const>, std::string_view payload, epoch_type epoch) {
@@ -70,30 +75,43 @@ class any_log {
 public:
     using epoch_type = log_kind::epoch_type;
 
-    explicit any_log(std::unique_ptr<log_kind> held) : held_(std::move(held)) {}
+    explicit any_log(std::unique_ptr<log_kind> held) : owned_(std::move(held)), held_(owned_.get()) {}
 
-    void await_turn(epoch_type epoch) { held_->await_turn(epoch); }
-    lsn_type append(std::string_view payload, epoch_type epoch = 0) { return held_->append(payload, epoch); }
-    lsn_type append_behind(std::span<lsn_type const> builds_on, std::string_view payload, epoch_type epoch) {
-        return held_->append_behind(builds_on, payload, epoch);
+    /// Puts a `Wrapper` around the log while other threads use it. Its constructor takes the log over and must not throw.
+    template <class Wrapper>
+    Wrapper& wrap() {
+        auto wrapper = std::make_unique<Wrapper>(std::move(owned_));
+        Wrapper& result = *wrapper;
+        owned_ = std::move(wrapper);
+        held_.store(&result, std::memory_order_release);
+        return result;
     }
-    void wait_durable(lsn_type lsn, epoch_type epoch = 0) { held_->wait_durable(lsn, epoch); }
-    void wait_written(lsn_type lsn, epoch_type epoch = 0) { held_->wait_written(lsn, epoch); }
-    bool is_refused(lsn_type lsn) const { return held_->is_refused(lsn); }
-    lsn_type durable() const { return held_->durable(); }
-    lsn_type last() const { return held_->last(); }
-    void read(lsn_type from, log_reader const& reader) { held_->read(from, reader); }
-    void truncate(lsn_type below) { held_->truncate(below); }
-    log_statistics statistics() const { return held_->statistics(); }
-    epoch_type epoch() const { return held_->epoch(); }
-    bool applies() const { return held_->applies(); }
-    void repeat(lsn_type from, lsn_type to, log_reader const& reader) { held_->repeat(from, to, reader); }
-    bool give_up_spares() { return held_->give_up_spares(); }
-    void keep_spares(std::size_t most) { held_->keep_spares(most); }
-    void verify(verification const& to) const { held_->verify(to); }
+
+    void await_turn(epoch_type epoch) { held().await_turn(epoch); }
+    lsn_type append(std::string_view payload, epoch_type epoch = 0) { return held().append(payload, epoch); }
+    lsn_type append_behind(std::span<lsn_type const> builds_on, std::string_view payload, epoch_type epoch) {
+        return held().append_behind(builds_on, payload, epoch);
+    }
+    void wait_durable(lsn_type lsn, epoch_type epoch = 0) { held().wait_durable(lsn, epoch); }
+    void wait_written(lsn_type lsn, epoch_type epoch = 0) { held().wait_written(lsn, epoch); }
+    bool is_refused(lsn_type lsn) const { return held().is_refused(lsn); }
+    lsn_type durable() const { return held().durable(); }
+    lsn_type last() const { return held().last(); }
+    void read(lsn_type from, log_reader const& reader) { held().read(from, reader); }
+    void truncate(lsn_type below) { held().truncate(below); }
+    log_statistics statistics() const { return held().statistics(); }
+    epoch_type epoch() const { return held().epoch(); }
+    bool applies() const { return held().applies(); }
+    void repeat(lsn_type from, lsn_type to, log_reader const& reader) { held().repeat(from, to, reader); }
+    bool give_up_spares() { return held().give_up_spares(); }
+    void keep_spares(std::size_t most) { held().keep_spares(most); }
+    void verify(verification const& to) const { held().verify(to); }
 
 private:
-    std::unique_ptr<log_kind> held_;
+    log_kind& held() const { return *held_.load(std::memory_order_acquire); }
+
+    std::unique_ptr<log_kind> owned_;
+    std::atomic<log_kind*> held_;
 };
 static_assert(commit_log<any_log>);
 
@@ -116,6 +134,7 @@ public:
     void read(lsn_type from, log_reader const& reader) override { log_.read(from, reader); }
     void truncate(lsn_type below) override { log_.truncate(below); }
     log_statistics statistics() const override { return log_.statistics(); }
+    epoch_type epoch() const override { return local_epoch; }
     bool give_up_spares() override { return log_.give_up_spares(); }
     void keep_spares(std::size_t most) override { log_.keep_spares(most); }
     void verify(verification const& to) const override { log_.verify(to); }

@@ -63,6 +63,7 @@ protected:
                                                           function_id::reset_statements_database,
                                                           function_id::reset_statement,
                                                           function_id::phantomdb_backup_since,
+                                                          function_id::start_cluster,
                                                           function_id::set_goal,
                                                           function_id::drain_node,
                                                           function_id::undrain_node,

@@ -40,6 +40,8 @@ public:
     bool has_led = false;              ///< it led when an earlier one began
     bool serves = false;               ///< the transaction writes through the leader where this node does not lead
     bool outlives_leadership = false;  ///< it began with phantomdb.on_follower = serve
+    bool shows_standby = false;        ///< `in_hot_standby` is on
+    bool serves_by_default = false;    ///< `phantomdb.on_follower` is `serve`, and nobody has set it
     bool deferrable = false;
     mvcc::isolation level = mvcc::isolation::read_committed;
     std::string_view level_name = "read committed";  ///< as it was asked for: "read uncommitted" is the same level
