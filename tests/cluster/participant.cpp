@@ -23,7 +23,7 @@ struct listing_shard {
 
     std::uint64_t epoch() const { return current_epoch; }
     bool is_handing_over() const { return hands_over; }
-    snapshot newest() const { return {commits.size()}; }
+    snapshot stored() const { return {commits.size()}; }
     mvcc::lock_table& locks() { return table; }
     storage::spill_account* spill_account() const { return nullptr; }
     std::uint64_t new_transaction_id() { return ++last_id; }

@@ -60,7 +60,17 @@ enum class call_kind : std::uint8_t {
     roll_heard,
     // Between any two nodes.
     about_shards,  ///< only the body and `applied` count: cluster/shards/messages.hpp
+    // These are calls again. cluster/groups/messages.hpp has their bodies.
+    lock_in_group,     ///< `lock_order`; `lock_result`
+    commit_in_group,   ///< `commit_order`; `commit_result`
+    prepare_in_group,  ///< `commit_order`; `commit_result`. It may be carried out twice.
+    // These go between any two nodes, and `owner` is a Raft group other than the root.
+    about_group,  ///< The body is a `call_message` for that group.
+    leads_group,  ///< The sender leads the group in term `epoch`.
 };
+
+/// A transaction whose commit is its first call shows this ticket. The leader carries such a call out at most once.
+inline constexpr std::uint64_t own_ticket = ~std::uint64_t{0};
 
 constexpr bool is_from_leader(call_kind kind) { return kind >= call_kind::done && kind <= call_kind::roll_heard; }
 

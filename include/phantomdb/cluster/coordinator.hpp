@@ -6,6 +6,8 @@
 /// - else, once this node has applied all that the leader can have committed for it: done if its `commit_mark` came by, refused if not.
 ///   That is so when the leader says that the transaction is lost, or when an entry of a later term is applied;
 /// - unknown when neither happens in time, or when an image has skipped the place of the mark.
+///
+/// A node need not have the log of a Raft group other than the root. It then asks the group's leader for the mark.
 #pragma once
 
 #include <phantomdb/cluster/calls.hpp>
@@ -13,6 +15,7 @@
 #include <phantomdb/storage/any_log.hpp>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -20,6 +23,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 namespace phantomdb::cluster {
@@ -39,10 +43,10 @@ public:
         milliseconds heard_at{};
         std::optional<call_message> reply;
         bool is_missing = false, is_lost = false, is_finished = false;
-        std::optional<storage::lsn_type> awaited;  // by who waits for the log
-        std::optional<storage::lsn_type> settled;  // the leader commits nothing for it behind this
-        std::string mark;                          // from when the commit is sent
-        storage::lsn_type marked_at = 0;
+        std::optional<storage::lsn_type> awaited;       // by who waits for the log
+        std::optional<storage::lsn_type> settled;       // the leader commits nothing for it behind this
+        std::string mark;                               // from when the commit is sent
+        storage::lsn_type marked_at = 0, position = 0;  // The leader had applied `position` before the commit.
         bool may_have_missed_mark = false;
         mvcc::loss_listener* listener = nullptr;
         std::condition_variable changed;
@@ -54,9 +58,19 @@ public:
         bool waits_for_election = true;
     };
 
-    /// `process` differs with each start of the node.
-    coordinator(call_surroundings& around, raft::node_id self, std::uint64_t process, call_limits limits = {})
-        : around_(around), self_(self), process_(process), limits_(limits) {}
+    /// Returns the LSN of the commit with this mark, 0 if there is none, or nothing if that is not known. The commit was
+    /// sent to the leader of `epoch` when the log was at `position` or later, and that leader can no longer make it.
+    using mark_finder = std::function<std::optional<storage::lsn_type>(std::string const& mark, std::uint64_t epoch,
+                                                                       storage::lsn_type position)>;
+    struct commit_reply {
+        std::optional<std::string> body;  ///< It is absent if only the mark shows that the commit was made.
+        storage::lsn_type marked_at = 0;
+    };
+
+    /// `process` differs with each start of the node. With `find_mark`, the host never calls `advanced`.
+    coordinator(call_surroundings& around, raft::node_id self, std::uint64_t process, call_limits limits = {},
+                mark_finder find_mark = {})
+        : around_(around), self_(self), process_(process), limits_(limits), find_mark_(std::move(find_mark)) {}
 
     call_limits const& limits() const { return limits_; }
 
@@ -159,22 +173,37 @@ public:
         return await_log(hold, one, lsn, patience);
     }
 
-    /// Commits on a line that is open, and gives the LSN; 0 for a transaction that `is_held`, which has no mark.
+    /// Opens a line without a call, for a commit of one part. Returns false if no leader is known. The leader has
+    /// applied the log up to `position`.
+    bool open_for_commit(line& one, storage::lsn_type position) {
+        std::lock_guard const hold(mutex_);
+        if (one.ticket != 0) return true;
+        if (leader_ == raft::nobody || is_stopped_ || one.is_lost) return false;
+        address(one);
+        one.ticket = own_ticket;
+        one.serial = 0;
+        one.position = position;
+        one.heard_at = around_.now();
+        return true;
+    }
+
+    /// Commits on a line that is open. A transaction that `is_held` has no mark.
     /// Throws what the leader says, serialization_failure, or 08007.
-    storage::lsn_type commit(line& one, std::string_view body, bool is_held, call_options const& how) {
+    commit_reply commit(line& one, call_kind kind, std::string_view body, bool is_held, call_options const& how) {
         std::unique_lock hold(mutex_);
         if (auto const refusal = send_parts(hold, one, body, how)) throw error_of(*refusal);
         if (one.is_lost) throw lost_error();
         one.mark = commit_mark(process_, one.number);
-        auto const reply = exchange(hold, one, call_kind::commit, body, how);
+        auto reply = exchange(hold, one, kind, body, how);
         one.is_finished = reply.has_value();
         if (reply && reply->kind == call_kind::done) {
             await_log(hold, one, reply->applied, how.patience);  // for this node's next reads; it is committed anyway
-            return codec::unpack<storage::lsn_type>(reply->body);
+            return {std::move(reply->body)};
         }
         if (reply && error_of(*reply).code != outcome_unknown) {
             // The leader may have failed at what it does after a commit.
-            if (await_log(hold, one, reply->applied, how.patience) && one.marked_at != 0) return one.marked_at;
+            if (error_of(*reply).code != errc::serialization_failure) ask_for_mark(hold, one);
+            if (await_log(hold, one, reply->applied, how.patience) && one.marked_at != 0) return {{}, one.marked_at};
             throw error_of(*reply);
         }
         lose(one);
@@ -182,9 +211,15 @@ public:
         // The mark alone is not enough while the epoch lasts: the leader may not have applied the commit yet, and it takes what it has
         // applied for all that was acknowledged.
         bool const is_settled = await_settlement(hold, one, how.patience);
-        if (is_settled && one.marked_at != 0) return one.marked_at;
+        if (is_settled) ask_for_mark(hold, one);
+        if (is_settled && one.marked_at != 0) return {{}, one.marked_at};
         if (is_settled && !one.may_have_missed_mark) throw lost_error();
         throw unknown_error("Check phantom.transaction_status before you run it again.");
+    }
+    /// Says that the leader has ended the transaction by itself, as it does after its last call.
+    void finish(line& one) noexcept {
+        std::lock_guard const hold(mutex_);
+        one.is_finished = true;
     }
 
     static error error_of(call_message const& failed) { return codec::unpack<call_error>(failed.body).as_error(); }
@@ -225,6 +260,7 @@ private:
                 if (one.ticket != 0 && m.ticket != one.ticket) return;
                 one.ticket = m.ticket;
                 one.reply = m;
+                if (one.mark.empty()) one.position = m.applied;
                 if (one.epoch != term_) lose(one);
                 break;
             case call_kind::working: break;
@@ -329,6 +365,7 @@ private:
     /// told to end the transaction, and asked until it says `lost`.
     bool await_settlement(std::unique_lock<std::mutex>& hold, line& one, milliseconds patience) {
         auto const is_settled = [&] {
+            if (find_mark_) return term_ > one.epoch || one.settled.has_value();
             return applied_.term > one.epoch || (one.settled && applied_.index >= *one.settled);
         };
         milliseconds const until = around_.now() + patience;
@@ -341,8 +378,18 @@ private:
         return is_settled();
     }
 
+    void ask_for_mark(std::unique_lock<std::mutex>& hold, line& one) {
+        if (!find_mark_) return;
+        auto const [mark, epoch, position] = std::tuple(one.mark, one.epoch, one.position);
+        hold.unlock();
+        auto const lsn = find_mark_(mark, epoch, position);
+        hold.lock();
+        one.marked_at = lsn.value_or(0);
+        one.may_have_missed_mark = !lsn;
+    }
+
     bool await_log(std::unique_lock<std::mutex>& hold, line& one, storage::lsn_type lsn, milliseconds patience) {
-        if (applied_.index >= lsn) return true;
+        if (find_mark_ || applied_.index >= lsn) return true;
         one.awaited = lsn;
         around_.wait(hold, one.changed, [&] { return applied_.index >= lsn || is_stopped_; }, patience);
         one.awaited.reset();
@@ -353,6 +400,7 @@ private:
     raft::node_id const self_;
     std::uint64_t const process_;
     call_limits const limits_;
+    mark_finder const find_mark_;
     mutable std::mutex mutex_;
     line_map lines_;
     std::uint64_t last_number_ = 0, rolled_number_ = 0;  // given out; on a roll that was heard

@@ -14,11 +14,20 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 
 namespace phantomdb::cluster {
+
+/// What the leader has of a transaction that makes one of the calls of cluster/groups/messages.hpp.
+struct group_caller {
+    std::unique_ptr<mvcc::lock_owner>& owner;  ///< A prepare takes it over.
+    std::uint64_t epoch = 0;
+    mvcc::interrupt const* cancel = nullptr;
+    std::string mark{};  ///< This is its `commit_mark`. It is empty for a transaction on the leader's own node.
+};
 
 /// What the leader keeps in memory above its shard. Called by tasks, many at a time; what it throws reaches the caller.
 class leader_services {
@@ -28,6 +37,9 @@ public:
     virtual std::string answer(std::string_view question, std::uint64_t epoch) = 0;
     /// Calls `commit` once, which commits `batch`; may add to the batch before.
     virtual void around_commit(storage::write_batch& batch, std::function<void()> const& commit) = 0;
+    virtual std::string carry_out(call_kind /*kind*/, std::string_view /*body*/, group_caller const& /*caller*/) {
+        throw error(errc::feature_not_supported, "the leader does not know this kind of call");
+    }
 };
 
 /// Thread-safe. `receive` and `tick` never wait: what may take time is a task of the surroundings. Those have to be over before
@@ -51,10 +63,12 @@ public:
         bool const is_known = found != node.transactions.end() && (m.ticket == 0 || m.ticket == found->second->ticket);
         if (m.kind == call_kind::end) return is_known ? end(found->second) : void();
         if (is_known) return continue_with(found->second, std::move(m));
+        if (m.ticket == own_ticket) return begin_with_commit(node, std::move(m));
         if (m.ticket != 0) return reply(from, m, call_kind::lost);
         if (shard_.is_handing_over()) return reply(from, m, call_kind::elsewhere);
         if (is_probe(m)) return reply(from, m, call_kind::missing);
-        if (m.serial != 1 || m.kind == call_kind::commit) return;  // no coordinator begins so
+        if (m.serial != 1 || m.kind == call_kind::commit || m.kind == call_kind::commit_in_group)
+            return;  // no coordinator begins so
         auto const made = std::make_shared<remote_transaction>(node.id, m.transaction, ++last_ticket_);
         made->is_lasting = m.is_lasting;
         node.transactions.emplace(m.transaction, made);
@@ -69,7 +83,8 @@ public:
             caller& node = at->second;
             bool const is_gone = node.id.epoch != epoch || around_.now() - node.heard_at > limits_.caller_silence;
             if (is_gone) end_all(node);
-            at = is_gone && node.transactions.empty() ? callers_.erase(at) : std::next(at);
+            bool const guards_commits = node.has_own_tickets && node.id.epoch == epoch;
+            at = is_gone && node.transactions.empty() && !guards_commits ? callers_.erase(at) : std::next(at);
         }
     }
 
@@ -118,6 +133,10 @@ private:
         caller_id id{};
         std::chrono::milliseconds heard_at{};
         std::map<std::uint64_t, shared_transaction> transactions;
+        // A number up to `rolled` may use `own_ticket` only if it is in `unused`, and a higher one unless it is in `used`.
+        std::uint64_t rolled = 0;
+        std::set<std::uint64_t> unused, used;
+        bool has_own_tickets = false;
     };
 
     // ---- with the mutex ----
@@ -137,19 +156,46 @@ private:
     }
 
     call_message reply_to(call_message const& m, call_kind kind) const {
-        return {kind, m.process, m.epoch, m.transaction, m.ticket, m.serial, 0, false, shard_.newest().lsn()};
+        return {kind, m.process, m.epoch, m.transaction, m.ticket, m.serial, 0, false, shard_.stored().lsn()};
     }
     void reply(raft::node_id to, call_message const& m, call_kind kind) { around_.send(to, reply_to(m, kind)); }
 
+    /// Returns true once for each number. A probe uses the number up too, so that `lost` is final.
+    static bool use_number(caller& node, std::uint64_t number) {
+        node.has_own_tickets = true;
+        return number <= node.rolled ? node.unused.erase(number) > 0 : node.used.insert(number).second;
+    }
+    void begin_with_commit(caller& node, call_message m) {
+        if (!use_number(node, m.transaction) || m.kind != call_kind::commit_in_group || shard_.is_handing_over())
+            return reply(node.id.node, m, call_kind::lost);
+        auto const committer = std::make_shared<remote_transaction>(node.id, m.transaction, own_ticket);
+        node.transactions.emplace(m.transaction, committer);
+        continue_with(committer, std::move(m));
+    }
+    static void note_numbers(caller& node, roll_call const& roll, std::uint64_t highest) {
+        if (highest < node.rolled) return;
+        std::set<std::uint64_t> unused;
+        for (auto const& [number, ticket] : roll) {
+            if (number <= node.rolled ? node.unused.contains(number) : !node.used.contains(number))
+                unused.insert(number);
+        }
+        node.has_own_tickets = true;
+        node.unused = std::move(unused);
+        node.used.erase(node.used.begin(), node.used.upper_bound(highest));
+        node.rolled = highest;
+    }
+
     void check_roll(caller& node, call_message const& m) {
         auto const roll = codec::unpack<roll_call>(m.body);
+        note_numbers(node, roll, m.transaction);
         for (auto const& [number, one] : std::map(node.transactions)) {
             if (number <= m.transaction && !std::ranges::binary_search(roll, number, {}, &roll_call::value_type::first))
                 end(one);
         }
         for (auto const& [number, ticket] : roll) {
             auto const found = node.transactions.find(number);
-            if (ticket != 0 && (found == node.transactions.end() || found->second->ticket != ticket))
+            if (ticket == 0 || ticket == own_ticket) continue;
+            if (found == node.transactions.end() || found->second->ticket != ticket)
                 reply(node.id.node, {m.kind, m.process, m.epoch, number, ticket}, call_kind::lost);
         }
         reply(node.id.node, m, call_kind::roll_heard);
@@ -208,7 +254,8 @@ private:
         }
         // Tasks share threads, and the lock table would take two of them for a program that waits for itself.
         if (one->owner) shard_.locks().leave_thread(*one->owner);
-        bool const is_last = m.kind == call_kind::commit;
+        bool const is_last = m.kind == call_kind::commit || m.kind == call_kind::commit_in_group ||
+                             m.kind == call_kind::prepare_in_group;
         if (is_last) release(*one);
 
         std::unique_lock hold(mutex_);
@@ -247,7 +294,9 @@ private:
             case call_kind::commit:
                 return codec::pack(commit(one, codec::unpack<commit_call>(std::exchange(body, {}))));
             case call_kind::ask: return services_.answer(body, one.from.epoch);
-            default: throw error(errc::feature_not_supported, "the leader does not know this kind of call");
+            default:
+                return services_.carry_out(
+                    m.kind, body, {one.owner, one.from.epoch, &one.cancel, commit_mark(one.from.process, one.number)});
         }
     }
 

@@ -7,6 +7,7 @@
 #include <phantomdb/mvcc/transaction.hpp>
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -88,6 +89,47 @@ public:
 
     void watch(mvcc::loss_listener& listener, std::uint64_t owner) override { calls_.watch(line_, listener, owner); }
 
+    // ---- the calls of cluster/groups/messages.hpp ----
+
+    /// Returns 0 while the link is not open.
+    std::uint64_t epoch() const { return calls_.epoch_of(line_); }
+    /// `granted(reply)` returns the locks that the call has taken, in their order.
+    template <class Granted>
+    void lock_in_group(std::string_view body, mvcc::interrupt const* cancel, Granted const& granted) {
+        timed_wait const waiting(&wait_times::lock_ns);
+        call_message const reply = call(call_kind::lock_in_group, body, options(cancel));
+        try {
+            catch_up(reply);
+            if (!held_) held_ = std::make_unique<held_locks>(spill);
+            for (auto const& [key, mode] : granted(reply.body))
+                held_->table.acquire(held_->owner, key, mode, mvcc::lock_wait::skip);
+        } catch (...) {  // The two tables differ now.
+            calls_.give_up(line_);
+            throw;
+        }
+    }
+    /// With `position`, up to which the leader has applied the log, the commit may be the first call.
+    coordinator::commit_reply commit_in_group(std::string_view body, bool is_held,
+                                              std::optional<storage::lsn_type> position) {
+        require_size(body);
+        if (!position || body.size() > calls_.limits().part_bytes || !calls_.open_for_commit(line_, *position)) open();
+        has_committed_ = true;
+        try {
+            return calls_.commit(line_, call_kind::commit_in_group, body, is_held, options());
+        } catch (...) {
+            calls_.give_up(line_);
+            throw;
+        }
+    }
+    /// If it throws, the group may or may not have prepared the transaction.
+    std::string prepare_in_group(std::string_view body) {
+        require_size(body);
+        has_committed_ = true;
+        std::string reply = call(call_kind::prepare_in_group, body, options()).body;
+        calls_.finish(line_);
+        return reply;
+    }
+
 private:
     /// A copy of what the leader's table has for this transaction, step for step, so that marks mean the same in both.
     struct held_locks {
@@ -137,7 +179,8 @@ private:
         open();
         has_committed_ = true;
         try {
-            return calls_.commit(line_, body, is_held, options());
+            auto const reply = calls_.commit(line_, call_kind::commit, body, is_held, options());
+            return reply.body ? codec::unpack<storage::lsn_type>(*reply.body) : reply.marked_at;
         } catch (...) {
             calls_.give_up(line_);
             throw;
@@ -150,7 +193,11 @@ private:
         if (request.reads != nullptr) call.reads = *request.reads;
         if (label != nullptr) call.label = *label;
         std::string body = codec::pack(call);
-        if (body.size() <= calls_.limits().body_bytes) return body;
+        require_size(body);
+        return body;
+    }
+    void require_size(std::string_view body) const {
+        if (body.size() <= calls_.limits().body_bytes) return;
         throw error(errc::program_limit_exceeded, "transaction is too large for a replicated database")
             .with_detail("Its changes have " + std::to_string(body.size()) + " bytes.")
             .with_hint("Commit in smaller steps.");

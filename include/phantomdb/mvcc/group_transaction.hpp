@@ -38,6 +38,8 @@ public:
 
     virtual bool lock(transaction<Store>& owner, std::string_view key, lock_mode mode, lock_wait wait) = 0;
     virtual void lock_free_ones(transaction<Store>& owner, std::span<lock_request const> wanted) = 0;
+    /// Returns true while locks are only recorded, to be sent with the commit.
+    virtual bool defers_locks() const = 0;
     virtual bool holds(transaction<Store> const& owner, std::string_view key, lock_mode mode) const = 0;
     virtual std::size_t locks(transaction<Store> const& owner) const = 0;
     virtual void release_locks_since(transaction<Store>& owner, std::size_t mark) noexcept = 0;

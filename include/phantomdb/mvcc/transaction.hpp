@@ -559,7 +559,7 @@ private:
 
     row_fate fate_since(typename Store::snapshot_type const& seen, std::string_view key) const {
         if (group_transaction<Store>* const all = groups()) [[unlikely]]
-            return all->fate_since(*this, seen, key);
+            return defers_read(all->newest(*this), key) ? row_fate::unchanged : all->fate_since(*this, seen, key);
         auto const newest = host_->newest();
         if (newest.lsn() == seen.lsn()) return row_fate::unchanged;
         if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, seen.lsn()))

@@ -60,6 +60,12 @@ public:
     void take_locks() {
         if (wanted_.size() > 1) transaction_.lock_free_ones(wanted_);
     }
+    /// Returns whether a referenced key was locked without being read. Its row may then need a lock too.
+    bool has_unread_parents() const {
+        return std::ranges::any_of(wanted_, [&](mvcc::lock_request const& request) {
+            return request.mode == mvcc::lock_mode::key_share && unread_.contains(request.key);
+        });
+    }
     /// Returns false if there were none.
     bool read_keys() const {
         return !unread_.empty() && !look_up(std::vector<std::string_view>(unread_.begin(), unread_.end())).empty();
@@ -83,6 +89,7 @@ private:
 
 /// Whether the locks of a transaction's next changes are worth a rehearsal.
 inline bool takes_locks_in_batches(sql_transaction const& transaction) {
+    if (auto const* const groups = transaction.groups(); groups != nullptr && groups->defers_locks()) return false;
     // Reserved amounts are settled under locks that are really held.
     return (transaction.locks_by_calls() || transaction.reads_elsewhere()) && !transaction.has_collector() &&
            !transaction.has_late_writes();
@@ -113,6 +120,11 @@ void rehearse_changes(table_writer const& real, schema::table_layout const& layo
             } catch (error const&) {                    // the real run says it, in its turn
                 break;
             }
+        }
+        if (with.transaction.groups() != nullptr) {  // The replies to locks carry the values.
+            run.take_locks();
+            if (count == 1 || pass == 2 || !run.has_unread_parents()) return;
+            continue;
         }
         if (!run.read_keys() || !with.transaction.locks_by_calls() || pass == 2) return run.take_locks();
     }

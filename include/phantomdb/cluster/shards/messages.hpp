@@ -68,6 +68,7 @@ enum class request_kind : std::uint8_t {
     count,        ///< about how many keys [from, to) has
     question,     ///< as the layers above mean it
     first_pages,  ///< a `row_page` for each range, whose ends are in `keys` one behind the other
+    group,        ///< `question` is a `group_request` of cluster/groups/messages.hpp.
 };
 
 struct shard_request {

@@ -62,6 +62,12 @@ public:
         else if (m.kind >= shard_message_kind::working) caller_->receive(from, std::move(m));
         else server_.receive(from, m);
     }
+    /// Carries the requests between Raft groups too: `answer` serves them, and the result sends them.
+    std::shared_ptr<shard_caller> serve_groups(
+        std::function<std::string(std::string_view, mvcc::interrupt const&)> answer) {
+        server_.serve_groups(std::move(answer));
+        return caller_;
+    }
     /// Everything up to `index` is applied.
     void advanced(raft::log_index index) { server_.advanced(index); }
     /// All nodes of the group, each with how far it is from this one: any measure, smaller for nearer nodes.

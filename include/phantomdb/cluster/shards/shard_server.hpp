@@ -33,6 +33,11 @@ public:
     shard_server(call_surroundings& around, local_shards<Store>& local, shard_services<Store> services)
         : around_(around), local_(local), services_(std::move(services)) {}
 
+    /// Sets what answers the requests of kind `group`. It must be called before the first message arrives.
+    void serve_groups(std::function<std::string(std::string_view, mvcc::interrupt const&)> answer) {
+        groups_ = std::move(answer);
+    }
+
     void receive(raft::node_id from, shard_message const& m) {
         std::lock_guard const hold(mutex_);
         if (is_stopped_) return;
@@ -184,6 +189,7 @@ private:
     /// Nothing where this node does not have what is asked for.
     std::optional<std::string> carry_out(job const& one) const {
         shard_request const& request = one.request;
+        if (request.kind == request_kind::group && groups_) return groups_(request.question, one.cancel);
         auto const moment = local_.moment_at(request.lsn);
         if (!moment || !has_all_of(*moment->map, request)) return std::nullopt;
         switch (request.kind) {
@@ -194,6 +200,8 @@ private:
             case request_kind::count: return codec::pack(std::uint64_t{moment->base.count(request.from, request.to)});
             case request_kind::question:
                 if (services_) return services_(request.question, view_of<Store>(*moment), *moment->map, one.cancel);
+                break;
+            case request_kind::group: break;
         }
         throw error(errc::feature_not_supported, "another node does not know this kind of request");
     }
@@ -227,6 +235,7 @@ private:
     call_surroundings& around_;
     local_shards<Store>& local_;
     shard_services<Store> const services_;
+    std::function<std::string(std::string_view, mvcc::interrupt const&)> groups_;
     mutable std::mutex mutex_;
     job_map jobs_;
     raft::log_index applied_ = 0;
