@@ -57,6 +57,37 @@ TEST_CASE("copies of a database snapshot and of its cursor read all engines afte
     CHECK_FALSE(cursor.valid());
 }
 
+TEST_CASE("the caches of a store follow its share, and lose no changes") {
+    test::temporary_folder const folder;
+    env::native environment;
+    store_options options{.cache_bytes = 32 << 20, .sync = false};
+    database_store store(environment, folder / "store", options);
+    constexpr int rows = 20'000;
+    auto const key_of = [](int row) { return object_prefix(1000) + std::to_string(row); };
+    auto const value_of = [](int row) { return std::string(row % 100 == 0 ? 20'000 : 600, 'v') + std::to_string(row); };
+    write_batch batch;
+    for (int row = 0; row < rows; ++row) batch.put(key_of(row), value_of(row));
+    store.apply(batch, 1);
+    auto const memory_after_reading = [&] {
+        database_snapshot const snapshot = store.snapshot();
+        int correct = 0;
+        for (int row = 0; row < rows; ++row) correct += snapshot.get(key_of(row))->value == value_of(row) ? 1 : 0;
+        CHECK(correct == rows);
+        return store.statistics().memory_bytes;
+    };
+    CHECK(memory_after_reading() > 12 << 20);
+
+    options.cache_share = 0.125;
+    store.tune(options);  // The pages are not in the file yet.
+    store.checkpoint();
+    CHECK(store.statistics().memory_bytes < 6 << 20);
+    CHECK(memory_after_reading() < 6 << 20);
+
+    options.cache_share = 1;
+    store.tune(options);
+    CHECK(memory_after_reading() > 12 << 20);
+}
+
 TEST_CASE("a write_tree goes back to a snapshot, and copies of its cursors are independent") {
     write_tree tree;
     tree.put("a", "1", 1);

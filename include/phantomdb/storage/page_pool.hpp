@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <memory>
 #include <new>
@@ -13,6 +14,7 @@
 
 #if defined(__linux__)
 #include <sys/mman.h>
+#include <unistd.h>
 #endif
 
 namespace phantomdb::storage {
@@ -40,10 +42,42 @@ public:
     }
     void give_back(void* page) { free_.push_back(page); }
 
+    /// Returns the memory of a taken page to the system, if it lies in a large block. The page stays readable, and may
+    /// read as zeros. `reclaim` must be called before it is written again.
+    void discard([[maybe_unused]] void* page) {
+#if defined(__linux__) && defined(MADV_NOHUGEPAGE)
+        if (!can_discard(page)) return;
+        char* const block = static_cast<char*>(page) - reinterpret_cast<std::uintptr_t>(page) % largest_block;
+        ::madvise(block, largest_block, MADV_NOHUGEPAGE);  // Otherwise the system fills the hole again.
+        ::madvise(page, PageBytes, MADV_DONTNEED);
+        count(-static_cast<std::int64_t>(PageBytes));
+#endif
+    }
+    void reclaim([[maybe_unused]] void* page) {
+#if defined(__linux__) && defined(MADV_NOHUGEPAGE)
+        if (can_discard(page)) count(PageBytes);
+#endif
+    }
+
 private:
     struct free_memory {
         void operator()(void* memory) const { std::free(memory); }
     };
+
+#if defined(__linux__)
+    bool can_discard(void const* page) const {
+        auto const address = reinterpret_cast<std::uintptr_t>(page);
+        std::size_t bytes = PageBytes;
+        for (auto block = blocks_.begin(); block != blocks_.end() && bytes < largest_block; ++block, bytes *= 2) {
+            if (address - reinterpret_cast<std::uintptr_t>(block->get()) < bytes) return false;
+        }
+        return PageBytes % static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) == 0;
+    }
+#endif
+    void count(std::int64_t bytes) {
+        env::memory_gauge::count_pages(bytes);
+        counted_bytes_ += bytes;
+    }
 
     void grow() {
         std::size_t const bytes = next_block_;
@@ -55,10 +89,7 @@ private:
         if (memory == nullptr) throw std::bad_alloc();
         blocks_.emplace_back(memory);
         pages_ += bytes / PageBytes;
-        if (bytes == largest_block) {
-            env::memory_gauge::count_pages(largest_block);
-            counted_bytes_ += largest_block;
-        }
+        if (bytes == largest_block) count(largest_block);
 #if defined(__linux__) && defined(MADV_HUGEPAGE)
         if (bytes == largest_block) ::madvise(memory, bytes, MADV_HUGEPAGE);  // advice: failing costs only speed
 #endif

@@ -16,6 +16,7 @@
 #include <phantomdb/storage/btree/far_pages.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/versioned_tree.hpp>
+#include <phantomdb/storage/cache_share.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 
@@ -169,6 +170,7 @@ public:
     /// See `store_options`.
     void tune(store_options const& options) {
         background_bytes_per_second_.store(options.background_bytes_per_second, std::memory_order_relaxed);
+        tree_.pages().set_budget(share_of_cache(options_.cache_bytes, options.cache_share));
     }
 
     std::optional<error> refusal() const { return file_ == nullptr ? std::nullopt : file_->refusal(); }
@@ -289,7 +291,8 @@ private:
         : file_(std::move(from.file)),
           options_(options),
           background_bytes_per_second_(options.background_bytes_per_second),
-          tree_(*file_, options.cache_bytes, std::move(from.used), from.root.pages) {
+          tree_(*file_, share_of_cache(options.cache_bytes, options.cache_share), std::move(from.used),
+                from.root.pages) {
         tree_.adopt(from.root.root, from.root.version, from.root.lsn, from.root.keys);
         durable_ = {from.root, tree_.snapshot()};
         durable_lsn_ = from.root.lsn;

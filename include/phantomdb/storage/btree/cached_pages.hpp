@@ -67,6 +67,13 @@ public:
         warm_.reserve(spare_limit_);
     }
 
+    /// Any thread may call it.
+    void set_budget(std::uint64_t budget_bytes) {
+        if (cache_ == nullptr) return;
+        cache_->set_budget(budget_bytes / 4 * 3);
+        values_->set_budget(budget_bytes / 4);
+    }
+
     /// Finds nodes one after the other; the last one stays in place until the next is looked for.
     class visitor {
     public:

@@ -54,7 +54,24 @@ public:
         : file_(file), budget_(std::max<std::size_t>(least_frames, budget_bytes / PageBytes)) {}
 
     page_table& table() { return table_; }
-    std::size_t budget_frames() const { return budget_; }
+    std::size_t budget_frames() const { return budget_.load(std::memory_order_relaxed); }
+
+    /// Any thread may call it. With a lower budget, it evicts what it can, and returns that memory to the system.
+    void set_budget(std::uint64_t budget_bytes) {
+        std::size_t const budget = std::max<std::size_t>(least_frames, budget_bytes / PageBytes);
+        if (budget_.exchange(budget, std::memory_order_relaxed) <= budget) return;
+        for (int patience = 100; patience > 0; std::this_thread::yield()) {
+            std::unique_lock lock(mutex_);
+            if (allocated() <= budget_frames()) return;
+            bool const has_evicted = idle_.empty() && evict(lock, frame_use::reading);
+            if (!collect() && !has_evicted) --patience;
+            while (!idle_.empty() && allocated() > budget_frames()) {
+                discarded_.push_back(idle_.back());
+                pool_.discard(pop());
+                allocated_.fetch_sub(1, std::memory_order_relaxed);
+            }
+        }
+    }
 
     /// Pages below `pages` may be used from now on.
     void reserve(std::uint64_t pages) {
@@ -148,7 +165,7 @@ public:
         std::unique_lock lock(mutex_);
         for (int patience = 100;;) {
             if (!idle_.empty()) return pop();
-            if (frames_.size() < budget_) return grow();
+            if (allocated() < budget_frames()) return grow();
             if (collect()) return pop();
             if (use == frame_use::writing) return grow();
             bool const more = leaving_.size() < eviction_batch() && evict(lock, use);
@@ -241,7 +258,8 @@ public:
 private:
     static constexpr std::size_t pages_at_once = 32;
 
-    std::size_t eviction_batch() const { return std::clamp<std::size_t>(budget_ / 32, 4, 64); }
+    std::size_t eviction_batch() const { return std::clamp<std::size_t>(budget_frames() / 32, 4, 64); }
+    std::size_t allocated() const { return allocated_.load(std::memory_order_relaxed); }
 
     frame* pop() {
         frame* const taken = idle_.back();
@@ -249,6 +267,13 @@ private:
         return taken;
     }
     frame* grow() {
+        if (!discarded_.empty()) {
+            frame* const reused = discarded_.back();
+            discarded_.pop_back();
+            pool_.reclaim(reused);
+            allocated_.fetch_add(1, std::memory_order_relaxed);
+            return ::new (reused) frame;
+        }
         std::size_t const all = frames_.size() + 1;
         if (frames_.capacity() < all) {
             std::size_t const room = std::max<std::size_t>(2 * frames_.capacity(), least_frames);
@@ -392,7 +417,7 @@ private:
     }
 
     page_file& file_;
-    std::size_t const budget_;
+    std::atomic<std::size_t> budget_;
     page_table table_;
     std::atomic<std::uint64_t> pages_{0};
     std::atomic<std::uint64_t> published_{0};
@@ -405,6 +430,7 @@ private:
     page_pool<PageBytes> pool_;
     std::vector<frame*> frames_;
     std::vector<frame*> idle_;
+    std::vector<frame*> discarded_;        // They are still in `frames_`, where zeros read as an idle frame.
     std::vector<frame*> leaving_;          // in the order of `left_at`
     std::vector<frame*> gone_;             // pinned by somebody
     std::vector<std::uint32_t> released_;  // numbers of pages that were in `gone_`

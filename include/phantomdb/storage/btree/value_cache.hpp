@@ -139,6 +139,12 @@ public:
         shrink();
     }
 
+    void set_budget(std::uint64_t budget_bytes) {
+        std::lock_guard const lock(mutex_);
+        budget_ = budget_bytes;
+        shrink();
+    }
+
     std::uint64_t memory_bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
 private:
@@ -264,10 +270,10 @@ private:
 
     page_file& file_;
     std::size_t const page_bytes_;
-    std::uint64_t const budget_;
     std::atomic<std::uint64_t> bytes_{0};
 
     std::mutex mutex_;  // guards what follows
+    std::uint64_t budget_;
     std::uint64_t dirty_bytes_ = 0;
     std::size_t being_written_ = 0;  // by how many threads, summed over all values
     std::unordered_map<std::uint32_t, value_buffer*> by_page_;

@@ -131,6 +131,10 @@ public:
         std::erase_if(retired_, [&](slots& s) { return drop(s); });
     }
 
+    void set_budget(std::uint64_t budget) {
+        if (budget_.exchange(budget, std::memory_order_relaxed) > budget) make_room(parts_[0]);
+    }
+
     std::uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
     std::uint64_t hits() const {
         std::uint64_t sum = 0;
@@ -152,13 +156,15 @@ private:
         return parts_[reinterpret_cast<std::uintptr_t>(&slot) / sizeof(block_slot) % part_count];
     }
 
+    bool is_over_budget() const { return bytes() > budget_.load(std::memory_order_relaxed); }
+
     /// Drops blocks until the budget holds, or all that could go have had their second chance.
     void make_room(part& first) {
         std::size_t const begin = static_cast<std::size_t>(&first - parts_);
-        for (std::size_t i = 0; i < part_count && bytes() > budget_; ++i) {
+        for (std::size_t i = 0; i < part_count && is_over_budget(); ++i) {
             part& p = parts_[(begin + i) % part_count];
             std::lock_guard const hold(p.clock_mutex);
-            for (std::size_t looks = 2 * p.clock.size(); looks > 0 && !p.clock.empty() && bytes() > budget_; --looks) {
+            for (std::size_t looks = 2 * p.clock.size(); looks > 0 && !p.clock.empty() && is_over_budget(); --looks) {
                 block_slot* const slot = p.clock.front();
                 block taken;
                 if (slot->used.exchange(false, std::memory_order_relaxed) || !slot->try_take(taken)) {
@@ -184,7 +190,7 @@ private:
         return all;
     }
 
-    std::uint64_t const budget_;
+    std::atomic<std::uint64_t> budget_;
     std::atomic<std::uint64_t> bytes_{0}, misses_{0};
     part parts_[part_count];
     std::mutex retired_mutex_;

@@ -12,6 +12,7 @@
 /// active memtable) · install_mutex_ (manifest and files) · state_mutex_ (a few instructions: state and LSN).
 #pragma once
 
+#include <phantomdb/storage/cache_share.hpp>
 #include <phantomdb/storage/lsm/merge.hpp>
 #include <phantomdb/storage/lsm/snapshot.hpp>
 #include <phantomdb/storage/lsm/store_directory.hpp>
@@ -43,7 +44,8 @@ public:
     lsm_store(Environment& environment, std::string const& directory, store_options const& options = {})
         : before_durable_(options.before_durable),
           write_buffer_bytes_(options.write_buffer_bytes),
-          cache_(options.cache_bytes),
+          cache_bytes_(options.cache_bytes),
+          cache_(share_of_cache(cache_bytes_, options.cache_share)),
           files_(environment, directory, options, cache_),
           visible_(files_.current().applied) {
         lsm::store_state<Environment> first;
@@ -155,6 +157,7 @@ public:
     void tune(store_options const& options) {
         write_buffer_bytes_.store(options.write_buffer_bytes, std::memory_order_relaxed);
         files_.limit_background(options.background_bytes_per_second);
+        cache_.set_budget(share_of_cache(cache_bytes_, options.cache_share));
     }
 
     std::optional<error> refusal() const {
@@ -420,6 +423,7 @@ private:
 
     std::function<void(lsn_type)> const before_durable_;
     std::atomic<std::uint64_t> write_buffer_bytes_;
+    std::uint64_t const cache_bytes_;
     std::atomic<std::uint64_t> memtable_bytes_{0};
     lsm::block_cache cache_;
     lsm::store_directory<Environment> files_;
