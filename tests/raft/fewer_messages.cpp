@@ -94,6 +94,21 @@ TEST_CASE("fewer messages: a follower that reads hears of that commit and of the
     CHECK(three[2].applied_index + 1 == three[1].applied_index);
 }
 
+TEST_CASE("fewer messages: a read is confirmed without the learners") {
+    group five(5, core_options{}, {4, 5});
+    five.campaign(1);
+    five.tick(1);
+    five.sent.clear();
+    five.core(1).read_index(payload("of the leader"));
+    five.settle();
+    CHECK(five[1].reads.size() == 1);
+    CHECK(five.sent.size() == 4);
+    five.core(5).read_index(payload("of a learner"));
+    five.settle();
+    CHECK(five[5].reads.size() == 1);
+    CHECK(five.sent.size() == 10);
+}
+
 TEST_CASE("fewer messages: a leader that removes itself says so before it goes") {
     group two = led_group(2);
     two.change(1, {transition::automatic, {{change_kind::remove, 1}}, {}});

@@ -156,6 +156,7 @@ public:
 
 private:
     static constexpr unsigned commits_in_a_hurry = 8;
+    enum class audience : std::uint8_t { everyone, voters };
 
     // Sending
 
@@ -188,9 +189,10 @@ private:
     void broadcast_append(state& node) {
         for_others(node, [&](node_id to, progress& peer) { send_append(node, to, peer, true); });
     }
-    void broadcast_heartbeat(state& node) {
+    void broadcast_heartbeat(state& node, audience whom = audience::everyone) {
         std::uint64_t const round = read_queue_.round();
         for_others(node, [&](node_id to, progress& peer) {
+            if (whom == audience::voters && peer.is_learner) return;
             message m = message_to(to, message_kind::heartbeat);
             // No further than the peer is known to agree: behind that it may hold entries that were never committed.
             m.commit = std::min(peer.match, node.log.committed());
@@ -302,7 +304,7 @@ private:
         }
         read_queue_.add(m.from, node.log.committed(), std::move(m.context));
         read_queue_.acknowledge(node.options.id, read_queue_.round());
-        broadcast_heartbeat(node);
+        broadcast_heartbeat(node, audience::voters);  // A learner's answer confirms nothing.
     }
     void release_early_reads(state& node) {
         if (early_reads_.empty() || !knows_commit(node)) return;
