@@ -15,13 +15,16 @@
 #include <phantomdb/cluster/call_host.ipp>
 #include <phantomdb/cluster/callee.ipp>
 #include <phantomdb/cluster/caller.ipp>
+#include <phantomdb/cluster/groups/group_role.ipp>
 #include <phantomdb/cluster/image_exchange.ipp>
 #include <phantomdb/cluster/links.ipp>
 #include <phantomdb/cluster/replica.ipp>
+#include <phantomdb/cluster/replica_log.ipp>
 #include <phantomdb/cluster/replica_lone_commit.ipp>
 #include <phantomdb/cluster/replica_loop.ipp>
 #include <phantomdb/cluster/replica_members.ipp>
 #include <phantomdb/cluster/replica_upkeep.ipp>
+#include <phantomdb/cluster/root_role.ipp>
 #include <phantomdb/cluster/transport.ipp>
 #include <phantomdb/cluster/wire.ipp>
 #include <phantomdb/exec/compiler/executable.ipp>

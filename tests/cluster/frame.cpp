@@ -80,6 +80,9 @@ bool same(raft::message a, raft::message b) {
     a.image = b.image = nullptr;
     return a == b;
 }
+bool same(group_raft_message const& a, group_raft_message const& b) {
+    return a.group == b.group && a.from == b.from && a.to == b.to && same(a.body, b.body);
+}
 
 template <class T>
 void comes_back(T const& value) {
@@ -130,6 +133,9 @@ TEST_CASE("every frame comes back as it was") {
         }
         comes_back(make.piece());
         comes_back(make.piece_reply());
+        comes_back(group_raft_message{7, make.number(), make.number(), make.message(raft::message_kind::append)});
+        comes_back(group_image_piece{1, make.number(), make.number(), make.piece()});
+        comes_back(group_image_reply{~0U, make.number(), make.number(), make.piece_reply()});
         comes_back(entry_part{static_cast<std::uint32_t>(make.number()), 1000, "x" + make.text(200)});
         comes_back(node_message{make.number(), make.number(), static_cast<message_topic>(round % 2), make.text(200)});
         comes_back(make.greeting());
@@ -137,6 +143,12 @@ TEST_CASE("every frame comes back as it was") {
         comes_back(ping{make.number()});
         comes_back(pong{make.number()});
     }
+}
+
+TEST_CASE("a group's frame cannot name the root group") {
+    std::string bytes;
+    append_frame(bytes, group_raft_message{0, 1, 2, {}});
+    CHECK(refused(bytes) == errc::protocol_violation);
 }
 
 TEST_CASE("a flipped bit is found, wherever it is") {

@@ -30,17 +30,19 @@ TEST_CASE("who begins anew has nothing left, keeps what it had aside, and is ano
     before.data = 7;
     before.peers[1] = {77, "10.0.0.1:7000"};
     for (std::string const life : {"first", "second"}) {
-        for (std::string const part : {"store", "raft"}) {
+        for (std::string const part : {"store", "raft", "groups"}) {
             std::filesystem::create_directory(folder / part);
             test::write_file(folder / (part + "/file"), life);
         }
         test::write_file(folder / "phantomdb.conf", "work_mem = 1MB\n");
+        before.replicas[1] = 0x1'0000'0003;
         store_node_file(environment, directory, before);
 
         node_file now = begin_anew(environment, directory, before);
         CHECK(number_of(now.node) == 3);
         CHECK(now.node != before.node);
         CHECK(now.joins);
+        CHECK(now.replicas.empty());
         CHECK(now.peers == before.peers);
         // A crash here, or with one of the folders moved: what is in the file goes on with it.
         REQUIRE(load_node_file(environment, directory) == now);
@@ -51,7 +53,7 @@ TEST_CASE("who begins anew has nothing left, keeps what it had aside, and is ano
         put_aside(environment, directory, now);
         CHECK(now.aside.empty());
         CHECK(load_node_file(environment, directory) == now);
-        for (std::string const part : {"store", "raft"}) {
+        for (std::string const part : {"store", "raft", "groups"}) {
             CHECK_FALSE(std::filesystem::exists(folder / part));
             CHECK(test::read_file(folder / (aside + "/" + part + "/file")) == life);
         }

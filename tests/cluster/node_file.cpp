@@ -36,6 +36,15 @@ TEST_CASE("what a node knows of itself and of others comes back from its file") 
     CHECK(load_node_file(environment, folder.path().string()) == changed);
 }
 
+TEST_CASE("a node that has seen a second Raft group has a file of another format") {
+    CHECK(text_of(some()).starts_with("phantomdb node 1\n"));
+    node_file grouped = some();
+    grouped.has_groups = true;
+    grouped.replicas = {{1, 0x1'0000'0002}, {7, 0x5'0000'0002}};
+    CHECK(text_of(grouped).starts_with("phantomdb node 2\n"));
+    CHECK(read_node_file(text_of(grouped), "f") == grouped);
+}
+
 TEST_CASE("a damaged node file is refused, whatever bit is wrong and wherever it ends") {
     std::string const text = text_of(some());
     REQUIRE(read_node_file(text, "f") == some());

@@ -32,6 +32,9 @@ public:
         };
         handlers.piece = [this](image_piece p) { note([&] { pieces_.push_back(std::move(p)); }); };
         handlers.piece_reply = [this](image_piece_reply r) { note([&] { replies_.push_back(std::move(r)); }); };
+        handlers.group_message = [this](auto m) { note([&] { group_messages_.push_back(std::move(m)); }); };
+        handlers.group_piece = [this](auto p) { note([&] { group_pieces_.push_back(std::move(p)); }); };
+        handlers.group_piece_reply = [this](auto r) { note([&] { group_replies_.push_back(std::move(r)); }); };
         handlers.unreachable = [this](node_id node) { note([&] { unreachable_.push_back(node); }); };
         handlers.event = [this](transport_event const& e) {
             note(
@@ -72,6 +75,9 @@ public:
 
     std::vector<image_piece> pieces_;
     std::vector<image_piece_reply> replies_;
+    std::vector<group_raft_message> group_messages_;
+    std::vector<group_image_piece> group_pieces_;
+    std::vector<group_image_reply> group_replies_;
     std::vector<node_id> unreachable_;
     std::vector<raft::message> messages_;
 
@@ -435,6 +441,49 @@ TEST_CASE("long entries travel in parts, with short ones in one message") {
     REQUIRE(one.hears("message dropped 2"));
     CHECK(gets_through(*one, two, append(1, 2, 5, 1'000'000)));
     CHECK(one->statistics().peers[0].bulk.connections == 1);
+}
+
+TEST_CASE("frames of several groups share the connections, with long entries and snapshots") {
+    constexpr node_id from = 0x3'0000'0001, to = 0x4'0000'0002;
+    endpoint one(options_of(1)), two(options_of(2));
+    one->set_peer(2, two.address());
+    std::vector<group_raft_message> const messages{{7, 1, 2, append(from, to, 1, 1'000'000)},
+                                                   {8, 1, 2, append(from, to, 2, 10)}};
+    REQUIRE(gets_through(*one, two, heartbeat(1, 2, 1)));
+    REQUIRE(gets_through(*one, two, append(1, 2, 2, 10)));
+    REQUIRE(one->send(messages));
+    REQUIRE(one->send(append(1, 2, 3, 600'000)));
+    group_image_piece piece{7, 1, 2, {}};
+    piece.body.from = from, piece.body.to = to, piece.body.bytes = std::string(1 << 20, 'p');
+    REQUIRE(one->send(piece));
+    group_image_reply const reply{8, 1, 2, {from, to, {1, 5}, 10, false, false, {}}};
+    REQUIRE(one->send(reply));
+    REQUIRE(two.eventually([&] { return !two.group_pieces_.empty() && !two.group_replies_.empty(); }));
+    CHECK((two.group_messages_ == messages));
+    CHECK((two.group_pieces_.front() == piece));
+    CHECK((two.group_replies_.front() == reply));
+    CHECK((two.messages().back() == append(1, 2, 3, 600'000)));
+
+    REQUIRE(one->send(std::vector<group_raft_message>{{7, 1, 2, heartbeat(0x3'0000'0009, to, 4)}}));
+    CHECK(two.hears("another node's name"));
+}
+
+TEST_CASE("a node with several groups disconnects and refuses peers of an older protocol") {
+    endpoint two(options_of(2));
+    hello const older{"test", 1, 2, lane::urgent, 99, "", 1, first_protocol_with_groups - 1};
+    std::thread connected([&] {
+        two.hears("accepted 1");
+        two->require_groups();
+    });
+    answer_to(two->port(), greeting(older));
+    connected.join();
+    CHECK(two.hears("caller gone 1 this cluster has several Raft groups"));
+    CHECK(refused_for(two->port(), older) == refusal::wrong_protocol);
+    CHECK(two.hears("wrong protocol: this cluster has several Raft groups"));
+
+    endpoint three(options_of(3));
+    three->set_peer(2, two.address());
+    CHECK(gets_through(*three, two, heartbeat(3, 2, 1)));
 }
 
 TEST_CASE("a side that falls silent is let go") {

@@ -1,6 +1,7 @@
-#include <phantomdb/cluster/replica_state.hpp>
+#include <phantomdb/cluster/image_exchange.hpp>
 
 #include <phantomdb/codec/crc32c.hpp>
+#include <phantomdb/storage/image.hpp>
 
 namespace phantomdb::cluster {
 

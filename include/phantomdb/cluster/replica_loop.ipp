@@ -59,6 +59,7 @@ void replica::state::await_work(std::unique_lock<std::mutex>& hold) {
 /// From the transport's thread.
 void replica::state::receive(raft::message m) {
     std::unique_lock hold(mutex_);
+    if (!failed_.empty()) return;  // Nothing would take it from the inbox.
     if (!step_at_once(m)) inbox_.push_back(std::move(m));
     else if (!member_->has_work() && (notice_due_ || !member_->core().owes_commit_notice())) return;
     if (is_at_work_) return;
@@ -117,7 +118,7 @@ void replica::state::turn(std::unique_lock<std::mutex>& hold) {
 
 void replica::state::catch_up_with_time() {
     auto const now = clock::now();
-    if (!awaited_.empty()) next_tick_ = now + options.tick;
+    if (role_->is_waiting()) next_tick_ = now + options.tick;
     // Who was stopped for long has to notice before it answers anything; more than this says nothing new.
     unsigned most = 4 * options.election_ticks;
     for (; next_tick_ <= now && most > 0; --most) {
@@ -148,16 +149,15 @@ void replica::state::announce_commit(std::unique_lock<std::mutex>& hold) {
 }
 
 /// From any thread, with or without the lock. So the loop may miss the signal; then the notice is late by its delay.
-void replica::state::send_call(node_id to, std::string bytes, raft::log_index needed) {
+void replica::state::hurry_notice(raft::log_index needed) {
     if (needed > announced_) {
         is_notice_needed_ = true;
         if (owes_notice_) wake_.notify_all();
     }
-    network->send(node_message{options.cluster.node, to, message_topic::call, std::move(bytes)});
 }
 
 void replica::state::take_inbox() {
-    if (!inbox_.empty()) awaited_.clear();  // somebody has heard of all
+    if (!inbox_.empty()) role_->note_message();
     while (!inbox_.empty()) {
         raft::message m = std::move(inbox_.front());
         inbox_.pop_front();
@@ -177,7 +177,7 @@ void replica::state::send(std::vector<raft::message> messages) {
         if (is_image(m)) images_->send({m.to, m.term, m.image});
     }
     std::erase_if(messages, is_image);
-    network->send(std::move(messages));
+    role_->send(std::move(messages));
 }
 
 // ---- jobs ----
@@ -255,18 +255,9 @@ void replica::state::apply(std::unique_lock<std::mutex>& hold, raft::ready const
     raft::membership const before = member_->core().members();
     member_->applied(work);
     machine_->advanced(batches, {work.committed.back().term, work.committed.back().index}, false);
-    if (member_->core().members() != before) note_members(before.everyone());
-}
-
-void replica::state::note_members(raft::node_set const& before) {
-    raft::membership const& now = member_->core().members();
-    tell(replica_event::kind::membership, options.cluster.node, raft::describe(now));
-    for (node_id const node : before) {
-        if (now.contains(node)) continue;
-        joiners_.erase(node);
-        if (node != options.cluster.node) removed_.insert(node);
-        else throw error(errc::object_not_in_prerequisite_state, "this node was removed from its cluster");
-    }
+    if (member_->core().members() == before) return;
+    tell(replica_event::kind::membership, options.cluster.node, raft::describe(member_->core().members()));
+    role_->note_members(before.everyone());
 }
 
 void replica::state::begin_epoch_if_due(std::unique_lock<std::mutex>& hold) {

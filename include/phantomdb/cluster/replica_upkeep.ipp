@@ -1,4 +1,5 @@
-// What a replica does now and then: entries and images that are needed or not any more. Part of replica.ipp.
+// What a replica does now and then: entries and images that are needed or not any more, and planned changes of leader.
+// Part of replica.ipp.
 #pragma once
 
 #include <phantomdb/cluster/replica_state.hpp>
@@ -15,16 +16,9 @@ void replica::state::look_after_things(std::unique_lock<std::mutex>& hold) {
     auto const now = clock::now();
     if (now < next_look_) return;
     next_look_ = now + options.tick;
-    // Not at once: they are to hear that they are removed.
-    if (!removed_.empty() && removed_told_ < now - 20 * options.tick) {
-        if (removed_told_ != clock::time_point{}) {
-            for (node_id const node : std::exchange(removed_, {})) network->remove_peer(node);
-        }
-        removed_told_ = removed_.empty() ? clock::time_point{} : now;
-    }
     compact(hold);
     make_image_if_needed();
-    look_after_members(hold);
+    role_->look_after_members(hold);
 }
 
 void replica::state::compact(std::unique_lock<std::mutex>& hold) {
@@ -97,6 +91,36 @@ void replica::state::make_image_if_needed() {
         }
         wake_.notify_all();
     });
+}
+
+/// Locks do not move with the leadership, so new writers are held back, and those at work get a moment to end.
+void replica::state::begin_hand_over(node_id successor) {
+    constexpr std::chrono::seconds writers_grace{1};
+    if (successor == member_->core().id()) return;
+    hand_over_ = {successor, member_->core().term(), clock::now() + writers_grace};
+    go_on_with_hand_over();
+}
+
+void replica::state::go_on_with_hand_over() {
+    if (!hand_over_) return;
+    auto& core = member_->core();
+    bool const is_given_up = hand_over_->has_begun && core.transferee() == raft::nobody;
+    if (core.role() != raft::role::leader || core.term() != hand_over_->term || is_given_up) {
+        machine_->hold_writers(false);
+        hand_over_.reset();
+        role_->note_end_of_hand_over();
+    } else if (!hand_over_->has_begun && (machine_->hold_writers(true) || clock::now() >= hand_over_->latest)) {
+        hand_over_->has_begun = true;
+        core.transfer_leadership(hand_over_->successor);
+        wake_.notify_all();
+    }
+}
+
+/// On a leader: whether the core would drop a change of the membership, because an earlier one may not be applied yet.
+bool replica::state::is_changing_members() const {
+    auto const& core = member_->core();
+    return epoch() == 0 || core.members().is_joint() ||
+           (last_change_.term == core.term() && member_->applied() < last_change_.index);
 }
 
 }  // namespace phantomdb::cluster

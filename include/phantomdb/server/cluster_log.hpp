@@ -16,11 +16,17 @@ public:
         using kind = cluster::replica_event::kind;
         bool const bad = event.what == kind::failed || event.what == kind::trouble;
         bool const odd = event.what == kind::no_leader;
+        log_level const level = bad ? log_level::error : odd ? log_level::warning : log_level::info;
+        if (event.group != cluster::root_group) {
+            return log_.write(level, "raft group",
+                              {{"group", std::uint64_t{event.group}},
+                               {"what", cluster::name_of(event.what)},
+                               {"node", event.node},
+                               {"term", event.term},
+                               {"text", event.text}});
+        }
         log_.write(
-            bad   ? log_level::error
-            : odd ? log_level::warning
-                  : log_level::info,
-            "cluster",
+            level, "cluster",
             {{"what", cluster::name_of(event.what)}, {"node", event.node}, {"term", event.term}, {"text", event.text}});
     }
     void write(cluster::transport_event const& event) {

@@ -1,6 +1,7 @@
 /// @file Defines `hand_over`: a leader that is about to stop lets another node lead, so that nobody waits for an election timeout.
 #pragma once
 
+#include <phantomdb/cluster/groups/group_transport.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/server/event_log.hpp>
 
@@ -24,8 +25,7 @@ inline cluster::node_id best_successor(cluster::replica_status const& status) {
 }
 
 /// Blocks until another node leads, for about two seconds at most. A failure is only logged: the others elect as after a crash.
-inline void hand_over(cluster::replica& replica, event_log& log) {
-    replica.announce_stop();
+inline void hand_over_root(cluster::replica& replica, event_log& log) {
     auto const successor = best_successor(replica.status());
     if (successor == raft::nobody) return;
     std::string problem = "no other node took over";
@@ -45,6 +45,19 @@ inline void hand_over(cluster::replica& replica, event_log& log) {
         problem = failure.message;
     }
     log.write(log_level::warning, "leadership not handed over", {{"node", successor}, {"message", problem}});
+}
+
+/// Hands over all Raft groups that this node leads. The other groups do that by themselves, while this thread sees to
+/// the root. It blocks for about three seconds at most.
+inline void hand_over(cluster::replica& replica, event_log& log) {
+    auto const until = std::chrono::steady_clock::now() + std::chrono::seconds(3);
+    replica.announce_stop();
+    hand_over_root(replica, log);
+    while (std::size_t const pending = replica.groups().pending_hand_overs()) {
+        if (std::chrono::steady_clock::now() >= until)
+            return log.write(log_level::warning, "leadership not handed over", {{"groups", pending}});
+        std::this_thread::sleep_for(std::chrono::milliseconds(2));
+    }
 }
 
 }  // namespace phantomdb::server
