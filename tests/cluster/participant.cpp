@@ -27,7 +27,7 @@ struct listing_shard {
     mvcc::lock_table& locks() { return table; }
     storage::spill_account* spill_account() const { return nullptr; }
     std::uint64_t new_transaction_id() { return ++last_id; }
-    snapshot begin_serializable(std::uint64_t) { return newest(); }
+    snapshot begin_serializable(std::uint64_t) { return stored(); }
     void end_serializable(std::uint64_t) {}
     storage::lsn_type commit(mvcc::commit_request request) {
         commits.push_back(request.batch.bytes());

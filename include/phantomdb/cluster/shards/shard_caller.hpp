@@ -90,6 +90,7 @@ public:
             take_part(one, asked, std::move(m));
         } else if (m.kind == shard_message_kind::failed || m.kind == shard_message_kind::lacking) {
             if (m.kind == shard_message_kind::failed) one.failure = codec::unpack<call_error>(m.body).as_error();
+            one.has_failed_on_node = one.failure.has_value();
             one.nodes.erase(asked);
             bool const is_everywhere_so = m.kind == shard_message_kind::failed && !is_fault_of_node(*one.failure);
             if (one.nodes.empty() || is_everywhere_so) fail(one, one.failure.value_or(too_old(one.shard)));
@@ -142,7 +143,7 @@ private:
         std::uint64_t edition = 0, attempt = 0;
         milliseconds patience{}, silence{}, sent_at{}, heard_at{}, progress_at{};
         std::optional<error> failure;
-        bool is_over = false;
+        bool is_over = false, has_failed_on_node = false;
         std::condition_variable changed;
     };
 
@@ -240,6 +241,11 @@ public:
     /// The answer; once. Throws what the holder has thrown, what `cancel` says or else `check_cancelled`, 57P03 where no holder answers in time, and
     /// serialization_failure where none keeps the snapshot.
     std::string wait(mvcc::interrupt const* cancel = nullptr) { return state_->caller->wait(state_->call, cancel); }
+    /// Returns whether what `wait` has thrown came from a holder, and not from its silence.
+    bool has_failed_on_node() const {
+        std::lock_guard const hold(state_->caller->mutex_);
+        return state_->call.has_failed_on_node;
+    }
 
 private:
     friend class shard_caller;
