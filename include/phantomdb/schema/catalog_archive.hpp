@@ -171,6 +171,7 @@ void serialize(Archive& a, schema::table_descriptor& t, unsigned version) {
     for (schema::index_descriptor& index : t.indexes) a & index.parent_index & index.is_valid;
     for (schema::foreign_key_descriptor& key : t.foreign_keys) a & key.parent_key;
     for (schema::trigger_descriptor& trigger : t.triggers) a & trigger.parent_trigger;
+    if (version >= 12) a & t.shards_by_hash & t.beside;
 }
 template <class Archive>
 void serialize(Archive& a, schema::view_descriptor& v, unsigned version) {
@@ -277,7 +278,7 @@ BOOST_CLASS_VERSION(phantomdb::schema::index_descriptor, 3)
 BOOST_CLASS_VERSION(phantomdb::schema::index_key, 1)
 BOOST_CLASS_VERSION(phantomdb::schema::check_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::foreign_key_descriptor, 2)
-BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 11)
+BOOST_CLASS_VERSION(phantomdb::schema::table_descriptor, 12)
 BOOST_CLASS_VERSION(phantomdb::schema::type_descriptor, 5)
 BOOST_CLASS_VERSION(phantomdb::schema::view_descriptor, 4)
 BOOST_CLASS_VERSION(phantomdb::schema::sequence_descriptor, 2)

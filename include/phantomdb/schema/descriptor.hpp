@@ -289,6 +289,8 @@ struct table_descriptor {
     std::vector<std::int16_t>
         shard_by{};  ///< ordinals of the first columns of its key; rows that agree in them share a shard
     table_place place = table_place::anywhere;
+    bool shards_by_hash = false;  ///< The columns of `shard_by` are hashed.
+    object_id beside = 0;         ///< Its rows are colocated with those of this table, if that still exists.
     row_security_descriptor row_security{};
     partition_strategy partitioned_by = partition_strategy::none;  ///< The partitions are the `children`.
     index_descriptor partition_key{};  ///< It is computed like an index, but has no ID, name or entries.
@@ -305,6 +307,7 @@ struct table_descriptor {
 
     /// A table is stored in the oldest form that holds what it uses, so that older nodes read it.
     unsigned archive_version() const {
+        if (shards_by_hash || beside != 0) return 12;
         if (has_columnar_index()) return 11;
         if (method == engine::columnar) return 10;
         if (is_partitioned() || is_partition()) return 9;
