@@ -26,6 +26,7 @@ set(units_of_engine
 set(units_of_sql
     "exec               exec/compiler/* exec/spread/* table/*/*"
     "cluster            cluster/*"
+    "groups             cluster/groups/*"
     "replica_host       cluster/groups/group_role cluster/groups/replica_host"
     "vectors            exec/vector/*/*"
     "parallel           exec/parallel/*"

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/coordinator.hpp>
+#include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/participant.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/shard_node.hpp>
@@ -36,6 +37,7 @@ public:
     coordinator& own_calls() { return coordinator_; }
     shard_node<mvcc::local_shard>& shards() { return shards_; }
     shard_node<mvcc::local_shard> const& shards() const { return shards_; }
+    group_node& groups() { return groups_; }
     std::unique_ptr<mvcc::leader_link> link();
     bool has_remote_transactions() const { return participant_.transactions() > 0; }
     /// What `state_machine::hear_call` gets. Bytes that are no call are dropped.
@@ -54,6 +56,7 @@ private:
 
     replica& node_;
     coordinator coordinator_;
+    group_node groups_;
     participant<mvcc::local_shard> participant_;
     shard_node<mvcc::local_shard> shards_;
     std::atomic<bool> serves_{false};

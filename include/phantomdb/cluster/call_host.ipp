@@ -18,6 +18,8 @@ namespace {
 constexpr std::chrono::milliseconds call_tick{100};
 constexpr std::chrono::seconds idle_worker_lifetime{10}, catch_up_limit{2};
 
+bool is_between_groups(call_kind kind) { return kind == call_kind::about_group || kind == call_kind::leads_group; }
+
 std::uint64_t new_process_number() {
     std::random_device source;
     return std::uint64_t{source()} << 32 | source();
@@ -29,15 +31,23 @@ call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& s
                      shard_services<storage::database_store> questions)
     : node_(node),
       coordinator_(*this, node.id(), new_process_number()),
-      participant_(*this, shard, services),
+      groups_(*this, node.id(), new_process_number(),
+              {std::shared_ptr<mvcc::local_shard>(&shard, [](mvcc::local_shard*) {}), node.times(),
+               [this] { node_.wait_for_reads(group_limits().patience, {}, true); }},
+              services),
+      participant_(*this, shard, groups_.root()),
       shards_(*this, shard, new_process_number(), std::move(questions),
               {[this] { node_.wait_for_reads(catch_up_limit); },
-               [this](std::string const& text) { node_.tell_trouble(text); }}),
-      ticker_([this] { keep_time(); }) {}
+               [this](std::string const& text) { node_.tell_trouble(text); }}) {
+    groups_.send_requests_by(shards_.serve_groups(
+        [this](std::string_view request, mvcc::interrupt const& cancel) { return groups_.answer(request, cancel); }));
+    ticker_ = std::thread([this] { keep_time(); });
+}
 
 call_host::~call_host() { stop(); }
 
 void call_host::stop() {
+    groups_.stop();
     coordinator_.stop();
     participant_.stop();
     shards_.stop();
@@ -50,6 +60,7 @@ void call_host::stop() {
     hold.unlock();
     for (std::thread& worker : ended) worker.join();
     if (ticker_.joinable()) ticker_.join();
+    groups_.root().history().close();
 }
 
 std::unique_ptr<mvcc::leader_link> call_host::link() { return std::make_unique<transaction_link>(coordinator_); }
@@ -65,6 +76,7 @@ void call_host::hear(node_id from, std::string_view bytes) noexcept {
 
 void call_host::deliver(node_id from, call_message message) {
     if (message.kind == call_kind::about_shards) shards_.receive(from, message.body);
+    else if (is_between_groups(message.kind)) groups_.receive(from, message);
     else if (is_from_leader(message.kind)) coordinator_.receive(from, std::move(message));
     else if (serves_.load(std::memory_order_acquire)) participant_.receive(from, std::move(message));
 }
@@ -73,7 +85,8 @@ void call_host::send(node_id to, call_message const& message) noexcept {
     try {
         std::string bytes = codec::pack(message);
         // A transaction on another node goes on to wait for commits that are not made yet.
-        auto const needed = message.kind == call_kind::about_shards ? message.applied : ~raft::log_index{0};
+        bool const names_need = message.kind == call_kind::about_shards || is_between_groups(message.kind);
+        auto const needed = names_need ? message.applied : ~raft::log_index{0};
         if (to != node_.id()) node_.send_call(to, std::move(bytes), needed);
         else run([this, to, own = std::move(bytes)] { hear(to, own); });
     } catch (std::exception const&) {  // as if it were lost
@@ -103,6 +116,7 @@ void call_host::keep_time() {
             coordinator_.tick();
             participant_.tick();
             shards_.tick();
+            groups_.tick();
         } catch (std::exception const&) {  // out of memory or threads: the next tick tries again
         }
         hold.lock();

@@ -175,9 +175,9 @@ enum class frame_kind : std::uint8_t {
     image_piece_reply,
     entry_part,
     node_message,
-    group_raft_message,
-    group_image_piece,
-    group_image_reply
+    message_of_group,
+    image_piece_of_group,
+    image_reply_of_group
 };
 
 inline constexpr unsigned frame_format = 1;
@@ -195,9 +195,9 @@ struct frame_limits {
     static constexpr std::uint32_t small_bytes = 16u << 10;
 
     constexpr std::uint32_t of(frame_kind kind) const {
-        if (kind == frame_kind::message || kind == frame_kind::group_raft_message) return message_bytes;
+        if (kind == frame_kind::message || kind == frame_kind::message_of_group) return message_bytes;
         bool const is_piece = kind == frame_kind::image_piece || kind == frame_kind::entry_part ||
-                              kind == frame_kind::node_message || kind == frame_kind::group_image_piece;
+                              kind == frame_kind::node_message || kind == frame_kind::image_piece_of_group;
         return is_piece ? piece_bytes : small_bytes;
     }
 };

@@ -14,6 +14,7 @@
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/shards/node_questions.hpp>
 #include <phantomdb/sql/spread/holder.hpp>
+#include <phantomdb/table/sequence_blocks.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -22,6 +23,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <string>
 #include <string_view>
@@ -39,13 +41,18 @@ public:
           replica_(*shared.replica),
           duties_(shared),
           calls_(replica_, shard_, duties_, [this](auto const&... asked) { return answer_question(asked...); }) {
-        shard_.reach_leader_by([this] { return calls_.link(); });
+        shard_.reach_leader_by([this] {
+            auto link = calls_.link();
+            if (groups().is_active()) link->node_attachment = &sequence_blocks_;
+            return link;
+        });
     }
     replicated_instance(replicated_instance const&) = delete;
     replicated_instance& operator=(replicated_instance const&) = delete;
     ~replicated_instance() override { stop(); }  // also where opening fails half-way
 
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
+    cluster::group_node& groups() { return calls_.groups(); }
     node_questions& questions() { return questions_; }
     /// From now on transactions of other nodes are served, and shards are balanced.
     void take_calls() {
@@ -82,10 +89,12 @@ public:
 
     void apply(std::span<storage::logged_batch const> batches) override {
         shard_.apply_log(batches);
+        groups().root().applied(batches);
         if (ready_.load(std::memory_order_acquire)) shared_.notifications.deliver(batches);
     }
     void begin_epoch() override {
         shard_.begin_epoch();
+        groups().root().begin_epoch();
         if (!ready_.load(std::memory_order_acquire)) return;
         kept_->numbers.catch_up();
         kept_->sequences->forget_all();
@@ -94,6 +103,7 @@ public:
     }
     void install(std::string const& file, storage::lsn_type lsn) override {
         shard_.install_image(file, lsn);
+        groups().root().installed();
         if (ready_.load(std::memory_order_acquire)) shared_.notifications.end_listeners();
         shard_.checkpoint();
     }
@@ -117,6 +127,8 @@ public:
 
     void follow(cluster::node_id leader, raft::term_number term) override {
         calls_.own_calls().follow(leader, term);
+        groups().root().follow(leader == replica_.id(), term);
+        groups().follow(cluster::root_group, leader, term);
         if (std::exchange(leads_, leader == replica_.id())) shard_.locks().break_waits();
     }
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override {
@@ -139,6 +151,8 @@ public:
     }
     raft::log_index log_floor() const override { return calls_.shards().log_floor(); }
     void note_distances(std::map<cluster::node_id, unsigned> members) override {
+        auto const nodes = members | std::views::keys;
+        groups().set_members({nodes.begin(), nodes.end()});
         shards().set_members(std::move(members));
     }
 
@@ -156,6 +170,7 @@ private:
     cluster::replica& replica_;
     leader_duties duties_;
     node_questions questions_;
+    exec::sequence_blocks sequence_blocks_;
     cluster::call_host calls_;
     std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;

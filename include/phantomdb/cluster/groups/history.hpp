@@ -76,6 +76,8 @@ public:
     /// Makes waiting callers test their conditions again.
     void wake();
     void stop();
+    /// Lets go of all snapshots, so that the store can close. The states then throw `admin_shutdown`.
+    void close();
 
     // ---- states ----
 
@@ -160,7 +162,7 @@ private:
     bool is_stopped_ = false;
     storage::database_snapshot stored_;
     group_time entry_time_ = 0;
-    storage::lsn_type first_position_ = 0;
+    storage::lsn_type position_ = 0, first_position_ = 0;
     std::deque<stretch> stretches_;  // The last one is open.
     std::map<commit_id, std::shared_ptr<prepared_commit>> undecided_;
 

@@ -108,6 +108,8 @@ public:
     std::vector<std::shared_ptr<group_replica>> replicas() const;
     /// Returns `raft::nobody` if no leader is known.
     raft::node_id leader_of(group_id group) const;
+    /// Returns whether a leader of the group has announced itself lately.
+    bool has_leader(group_id group) const;
     /// Returns a number that no other call in the cluster returns, with overwhelming probability.
     std::uint64_t unique_number();
 
@@ -172,6 +174,7 @@ private:
     std::uint64_t leader_changes_ = 0;
     std::set<raft::node_id> members_;
     std::map<group_id, std::pair<raft::node_id, raft::term_number>> leaders_;
+    std::map<group_id, milliseconds> announced_at_;
     std::map<group_id, std::unique_ptr<group_route>> routes_;
     std::map<group_id, std::shared_ptr<group_replica>> replicas_;
     std::map<group_request_kind, request_handler> handlers_;

@@ -1,9 +1,11 @@
 #include <phantomdb/catalog/index_text.hpp>
+#include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
+#include <phantomdb/sql/dispatch/short_path.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/large_objects/functions.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
@@ -129,6 +131,9 @@ namespace {
 enum class assurance {
     given,  ///< or not asked for
     by_commit,  ///< a node that leads has all of it. That it still led will show when what is written commits, or has to be asked
+    // These two are the short paths of sql/dispatch/short_path.hpp.
+    by_one_group,
+    by_attempt,
 };
 
 bool reads_group(compiled_query const& query) {
@@ -167,12 +172,13 @@ bool reads_rows(compiled_query const& query) {
 
 /// `compile`, with the catalog and the snapshot that the session may see.
 std::shared_ptr<compiled_query const> compile_for_group(session_core& session, prepared_statement const& prepared,
-                                                        assurance& how) {
+                                                        assurance& how, bool may_be_short) {
     how = assurance::given;
     if (!session.shared.replica || session.routines.is_in_index) return compile(session, prepared);
     if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
     // One row of a COPY, which has asked the group when it began.
-    if (session.transaction()->is_remote() && session.transaction()->has_collector()) return compile(session, prepared);
+    if (session.transaction()->locks_by_calls() && session.transaction()->has_collector())
+        return compile(session, prepared);
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);
@@ -183,9 +189,20 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     // Higher levels keep the snapshot of their first statement, whatever that reads: the group is asked for it, and never again.
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (!query || (keeps_snapshot && session.statement_ran)) return query;
+    if (short_path const path = may_be_short ? choose_short_path(session, *query) : short_path::none;
+        path != short_path::none) {
+        how = path == short_path::attempt ? assurance::by_attempt : assurance::by_one_group;
+        return query;
+    }
+    bool const writes = !query->bound.read_only || writes_by_functions(*query);
+    if (session.shared.shard->router() != nullptr) {
+        if (!keeps_snapshot && !writes && !reads_group(*query)) return query;
+        std::uint64_t const version = session.catalog().version();
+        session.see_group(writes);
+        return session.catalog().version() == version ? query : compile(session, prepared);
+    }
     std::uint64_t const epoch = session.transaction()->epoch();  // one that begins later is newer than the snapshot
-    bool const writes_remotely = session.serves && (!query->bound.read_only || writes_by_functions(*query)) &&
-                                 session.transaction()->choose_leader() != nullptr;
+    bool const writes_remotely = session.serves && writes && session.transaction()->choose_leader() != nullptr;
     if (!keeps_snapshot && !writes_remotely && !reads_group(*query)) return query;
     if (!keeps_snapshot && epoch != 0 && epoch == session.transaction()->epoch() &&
         (!query->bound.read_only || session.transaction()->has_writes())) {
@@ -212,7 +229,7 @@ bool renew_snapshot(session_core& session) {
     if (session.level != mvcc::isolation::read_committed || session.routines.fixed_view != nullptr) return false;
     std::uint64_t const version = session.catalog().version();
     auto const started = session.running.time;
-    session.start_statement();
+    session.shared.shard->router() != nullptr ? session.see_group(true) : session.start_statement();
     session.running.time = started;
     return session.catalog().version() != version;
 }
@@ -223,8 +240,8 @@ bool lock_written_tables(session_core& session, compiled_query const& query) {
     for (schema::object_id table : query.changed_tables) session.lock_for_writing(table);
     for (schema::object_id table : query.locked_tables) session.lock_for_writing(table);
     // The snapshot must not be older than a lock, or it would miss what the lock's previous holder has written.
-    bool const is_outdated = session.context().written().size() != held &&
-                             session.shared.shard->newest().lsn() != session.transaction()->snapshot_lsn();
+    bool const is_outdated =
+        session.context().written().size() != held && !session.transaction()->has_newest_snapshot();
     return (is_outdated && renew_snapshot(session)) || session.catch_up_with_definitions(query.bound.tables);
 }
 
@@ -250,13 +267,176 @@ std::string run_query(session_core& session, prepared_statement const& prepared,
                       std::vector<exec::operator_counters>* counters) {
     assurance how = assurance::given;
     ++prepared.runs;
-    auto query = compile_for_group(session, prepared, how);
+    auto query = compile_for_group(session, prepared, how, counters == nullptr);
     session.statement_ran = true;
     while (query && await_locked_tables(session, *query)) query = compile(session, prepared);
     return run_compiled(session, prepared, parameters, sink, counters, std::move(query), how);
 }
 
 namespace {
+
+/// Counters are laid out for the plan that their owner has chosen.
+[[gnu::always_inline]] inline void fit_to_parameters(session_core& session, prepared_statement const& prepared,
+                                                     std::shared_ptr<compiled_query const>& query,
+                                                     std::span<nullable_datum const> parameters, bool has_counters) {
+    if (query->bound.needs_values && has_counters)
+        throw error(errc::feature_not_supported,
+                    "EXPLAIN ANALYZE does not take parameters in the target of ON CONFLICT");
+    if (query->bound.needs_values) query = compile_for_values(session, prepared, *query, parameters);
+    else if (!has_counters && query->assumptions.depend_on_execution())
+        query = fit_plan(session, prepared, query, parameters);
+}
+
+/// Does what `group_write` does, for a database with one log.
+struct one_log_write {
+    session_core& session;
+    assurance how;
+    storage::lsn_type snapshot = 0;
+
+    bool lock_tables(compiled_query const& query) {
+        if (lock_written_tables(session, query)) return true;
+        snapshot = session.transaction()->snapshot_lsn();
+        return false;
+    }
+    bool is_outdated(compiled_query const&, exec::sql_transaction::savepoint_type, bool has_defined) {
+        return how == assurance::by_commit && !session.transaction()->has_writes() && !has_defined &&
+               has_missed_commits();
+    }
+    /// A constraint may have failed because of a row that another leader has changed.
+    bool is_outdated(error const& failure) { return failure.code.view().starts_with("23") && has_missed_commits(); }
+    void restart(compiled_query const&) { session.start_statement(); }
+
+    bool has_missed_commits() {
+        return std::exchange(how, assurance::given) == assurance::by_commit && !has_read_everything(session, snapshot);
+    }
+};
+
+/// Runs a statement that writes or locks rows, as often as `checks` and the rows that others change require.
+template <class Checks>
+[[gnu::always_inline]] inline std::string run_write(session_core& session, prepared_statement const& prepared,
+                                                    std::span<nullable_datum const> parameters, result_sink& sink,
+                                                    std::vector<exec::operator_counters>* counters,
+                                                    std::shared_ptr<compiled_query const>&& query, Checks& checks) {
+    temporary_writes const permit(session);
+    for (;;) {
+        // Tables first: a definition that others commit while we wait makes this statement begin again.
+        if (checks.lock_tables(*query)) {
+            query = compile(session, prepared);
+            if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
+            fit_to_parameters(session, prepared, query, parameters, counters != nullptr);
+            require_rights(session, *query);
+            continue;
+        }
+        auto mark = session.transaction()->savepoint();
+        std::uint64_t const trigger_clock = session.routines.trigger_clock;
+        std::size_t const notified = session.notifications.mark();
+        open_large_objects const descriptors = session.large_objects;
+        std::uint64_t const definitions_before = session.routines.nested_definitions;
+        // Rows are kept until nothing can make the statement run again.
+        keeping_sink kept(query->bound.columns, session.facts.spill);
+        row_forwarder rows(kept, query->bound.columns, session.running.spare_block);
+        std::uint64_t changed = 0;
+        bool again = false;
+        try {
+            changed = run_once(session, *query, parameters, rows, counters, query);
+            again = checks.is_outdated(*query, mark, session.routines.nested_definitions != definitions_before) ||
+                    (!query->bound.cacheable && has_missed_cursor_row(session, prepared, changed != 0));
+        } catch (mvcc::statement_restart const&) {
+            again = true;
+        } catch (error const& wrong) {
+            if (!checks.is_outdated(wrong)) throw;
+            again = true;
+        }
+        if (again) {
+            if (session.routines.nested_definitions != definitions_before)  // the mark takes back rows alone
+                throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
+            session.routines.undo_triggers(trigger_clock);
+            session.notifications.rollback_to(notified);
+            session.large_objects = descriptors;
+            session.transaction()->rollback_to(mark);
+            session.transaction()->release(mark);
+            checks.restart(*query);
+            query = compile(session, prepared);
+            if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
+            fit_to_parameters(session, prepared, query, parameters, counters != nullptr);
+            require_rights(session, *query);
+            continue;
+        }
+        session.transaction()->release(mark);
+        if (query->returns_rows()) {
+            sink.begin_rows(query->bound.columns);
+            kept.rows_kept.hand_over(0, kept.rows_kept.rows(), sink);
+        }
+        std::string_view const command = query->bound.tag;
+        std::string tag(command);
+        tag += command == "INSERT" ? " 0 " : " ";
+        tag += std::to_string(command == "SELECT" ? rows.count() : changed);
+        return tag;
+    }
+}
+
+/// Makes sure of the catalog before the client hears anything of a statement's result.
+struct confirming_sink final : result_sink {
+    result_sink& sink;
+    short_read const& read;
+    bool has_begun = false;
+
+    confirming_sink(result_sink& next, short_read const& checks) : sink(next), read(checks) {}
+    void begin_rows(std::vector<result_column> const& columns) override {
+        if (!read.has_current_catalog()) throw mvcc::statement_restart();
+        has_begun = true;
+        sink.begin_rows(columns);
+    }
+    bool rows(row_block const& block) override { return sink.rows(block); }
+};
+
+/// Returns nothing if the statement must run again.
+std::optional<std::string> run_short_read(session_core& session, std::shared_ptr<compiled_query const> const& query,
+                                          std::span<nullable_datum const> parameters, result_sink& sink) {
+    short_read const read(session, *query);
+    confirming_sink confirming(sink, read);
+    row_forwarder rows(confirming, query->bound.columns, session.running.spare_block);
+    try {
+        try {
+            run_once(session, *query, parameters, rows, nullptr, query);
+        } catch (error const& failure) {
+            if (!failure.code.view().starts_with("57")) rows.begin();
+            throw;
+        }
+        rows.begin();
+    } catch (mvcc::statement_restart const&) {
+        if (!confirming.has_begun) return std::nullopt;
+        throw error(errc::serialization_failure,
+                    "could not serialize access, because a shard moved during the statement")
+            .with_hint("Run the transaction again.");
+    }
+    return "SELECT " + std::to_string(rows.count());
+}
+
+[[gnu::noinline]] std::string run_on_short_path(session_core& session, prepared_statement const& prepared,
+                                                std::span<nullable_datum const> parameters, result_sink& sink,
+                                                std::shared_ptr<compiled_query const> query, assurance how) {
+    short_path path =
+        limit_short_path(*query, how == assurance::by_attempt ? short_path::attempt : short_path::one_group);
+    if (path == short_path::one_group && cluster::group_snapshot::of(session.transaction()->snapshot()) == nullptr)
+        path = short_path::none;
+    try {
+        require_rights(session, *query);
+    } catch (error const&) {  // This node may not have heard of a grant yet.
+        path = short_path::none;
+    }
+    if (path != short_path::none && !query->bound.read_only) {
+        group_write checks(session, path);
+        return run_write(session, prepared, parameters, sink, nullptr, std::move(query), checks);
+    }
+    if (path != short_path::none) {
+        if (auto tag = run_short_read(session, query, parameters, sink)) return *std::move(tag);
+    }
+    session.see_group(!query->bound.read_only);
+    query = compile(session, prepared);
+    while (query && await_locked_tables(session, *query)) query = compile(session, prepared);
+    return run_compiled(session, prepared, parameters, sink, nullptr, std::move(query), assurance::given);
+}
 
 std::string run_compiled(session_core& session, prepared_statement const& prepared,
                          std::span<nullable_datum const> parameters, result_sink& sink,
@@ -274,16 +454,9 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
             return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
         parameters = constants;
     }
-    // Counters are laid out for the plan that their owner has chosen.
-    auto const fit_to_parameters = [&] {
-        if (query->bound.needs_values && counters)
-            throw error(errc::feature_not_supported,
-                        "EXPLAIN ANALYZE does not take parameters in the target of ON CONFLICT");
-        if (query->bound.needs_values) query = compile_for_values(session, prepared, *query, parameters);
-        else if (!counters && query->assumptions.depend_on_execution())
-            query = fit_plan(session, prepared, query, parameters);
-    };
-    fit_to_parameters();
+    fit_to_parameters(session, prepared, query, parameters, counters != nullptr);
+    if (how >= assurance::by_one_group) [[unlikely]]
+        return run_on_short_path(session, prepared, parameters, sink, std::move(query), how);
     auto const is_own = [&](schema::object_id table) { return temporary_writes::are_allowed(session, table); };
     if (session.read_only && !query->bound.read_only &&
         !(std::ranges::all_of(query->changed_tables, is_own) && std::ranges::all_of(query->locked_tables, is_own))) {
@@ -308,69 +481,12 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         rows.begin();
         return "SELECT " + std::to_string(rows.count());
     }
-    temporary_writes const permit(session);
-    for (;;) {
-        // Tables first: a definition that others commit while we wait makes this statement begin again.
-        if (lock_written_tables(session, *query)) {
-            query = compile(session, prepared);
-            if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
-            fit_to_parameters();
-            require_rights(session, *query);
-            continue;
-        }
-        auto mark = session.transaction()->savepoint();
-        std::uint64_t const trigger_clock = session.routines.trigger_clock;
-        std::size_t const notified = session.notifications.mark();
-        open_large_objects const descriptors = session.large_objects;
-        std::uint64_t const definitions_before = session.routines.nested_definitions;
-        // Rows are kept until nothing can make the statement run again.
-        keeping_sink kept(query->bound.columns, session.facts.spill);
-        row_forwarder rows(kept, query->bound.columns, session.running.spare_block);
-        std::uint64_t changed = 0;
-        storage::lsn_type const snapshot = session.transaction()->snapshot_lsn();
-        bool again = false;
-        auto const is_outdated = [&] {
-            return std::exchange(how, assurance::given) == assurance::by_commit &&
-                   !has_read_everything(session, snapshot);
-        };
-        try {
-            changed = run_once(session, *query, parameters, rows, counters, query);
-            again = (!session.transaction()->has_writes() &&
-                     session.routines.nested_definitions == definitions_before && is_outdated()) ||
-                    (!query->bound.cacheable && has_missed_cursor_row(session, prepared, changed != 0));
-        } catch (mvcc::statement_restart const&) {
-            again = true;
-        } catch (error const& wrong) {
-            // It may have been refused for what is no more so.
-            if (!wrong.code.view().starts_with("23") || !is_outdated()) throw;
-            again = true;
-        }
-        if (again) {
-            if (session.routines.nested_definitions != definitions_before)  // the mark takes back rows alone
-                throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
-            session.routines.undo_triggers(trigger_clock);
-            session.notifications.rollback_to(notified);
-            session.large_objects = descriptors;
-            session.transaction()->rollback_to(mark);
-            session.transaction()->release(mark);
-            session.start_statement();
-            query = compile(session, prepared);
-            if (!query) return run_query(session, *session.parse_again(prepared, true), {}, sink, counters);
-            fit_to_parameters();
-            require_rights(session, *query);
-            continue;
-        }
-        session.transaction()->release(mark);
-        if (query->returns_rows()) {
-            sink.begin_rows(query->bound.columns);
-            kept.rows_kept.hand_over(0, kept.rows_kept.rows(), sink);
-        }
-        std::string_view const command = query->bound.tag;
-        std::string tag(command);
-        tag += command == "INSERT" ? " 0 " : " ";
-        tag += std::to_string(command == "SELECT" ? rows.count() : changed);
-        return tag;
+    if (session.shared.shard->router() != nullptr) [[unlikely]] {
+        group_write checks(session, short_path::none);
+        return run_write(session, prepared, parameters, sink, counters, std::move(query), checks);
     }
+    one_log_write checks{session, how};
+    return run_write(session, prepared, parameters, sink, counters, std::move(query), checks);
 }
 
 }  // namespace

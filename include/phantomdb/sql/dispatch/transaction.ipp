@@ -1,4 +1,5 @@
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/cluster_node.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
@@ -67,9 +68,19 @@ void session_core::begin(block_state as) {
 
 void session_core::see_group(bool to_write) {
     if (!shared.replica || (settings.active().reads_locally && !to_write)) return;
-    await_group(to_write);
-    if (level == mvcc::isolation::read_committed) return start_statement();
-    take_first_snapshot();
+    bool const is_read_committed = level == mvcc::isolation::read_committed;
+    if (!is_read_committed && (statement_ran || transaction()->has_writes())) return await_group(to_write);
+    if (shared.shard->router() == nullptr) await_group(to_write);
+    // With several Raft groups the snapshot needs a time, and it is taken again if DDL has come before that time.
+    constexpr int most_snapshots = 100;
+    for (int snapshots = 1;; ++snapshots) {
+        is_read_committed ? start_statement() : take_first_snapshot();
+        cluster::group_snapshot const* const snapshot = cluster::group_snapshot::of(transaction()->snapshot());
+        if (snapshot == nullptr) return;
+        monitor::session_watch::waiting const shown(watch, monitor::wait_kind::cluster);
+        staleness = {};
+        if (snapshot->fix_time() || snapshots == most_snapshots) return;
+    }
 }
 
 void session_core::take_first_snapshot() {

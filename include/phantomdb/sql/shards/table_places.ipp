@@ -2,7 +2,9 @@
 #pragma once
 
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/cluster/groups/keys.hpp>
 #include <phantomdb/cluster/shards/map_editor.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
@@ -44,6 +46,32 @@ schema::table_place read_table_place(std::string const& name) {
     if (found != std::end(table_place_names)) return static_cast<schema::table_place>(found - table_place_names);
     throw error(errc::invalid_parameter_value, "invalid value for option \"place\": \"" + name + '"')
         .with_hint("Available values: anywhere, everywhere, by region.");
+}
+
+/// Tells the other Raft groups what DDL has changed. Temporary objects concern the root group alone.
+void add_definition_notices(exec::sql_transaction& transaction, schema::catalog const& before,
+                            schema::catalog const& after, schema::changed_objects const& changes) {
+    for (auto const& change : changes) {
+        schema::with_descriptor(change.first, [&]<class Descriptor>(std::type_identity<Descriptor>) {
+            for (schema::catalog const* const catalog : {&before, &after}) {
+                auto const object = catalog->get<Descriptor>(change.second);
+                if (!object) continue;
+                if constexpr (std::is_same_v<Descriptor, schema::schema_descriptor>) {
+                    if (schema::is_temporary_schema(object->id, object->name)) continue;
+                } else if constexpr (requires { object->schema; }) {
+                    auto const home = catalog->schema(object->schema);
+                    if (home && schema::is_temporary_schema(home->id, home->name)) continue;
+                }
+                if constexpr (std::is_same_v<Descriptor, schema::table_descriptor>) {
+                    transaction.erase(cluster::definition_notice(object->id));
+                    for (schema::index_descriptor const& index : object->indexes)
+                        transaction.erase(cluster::definition_notice(index.id));
+                } else {
+                    transaction.erase(cluster::definition_notice(0));
+                }
+            }
+        });
+    }
 }
 
 }  // namespace
@@ -114,6 +142,7 @@ void update_places(session_context& session, schema::catalog const& before, sche
 void update_shard_map(instance::shared_state& node, exec::sql_transaction& transaction,
                       schema::catalog const& committed, schema::catalog const& before, schema::catalog const& after,
                       schema::changed_objects const& changes) {
+    add_definition_notices(transaction, before, after, changes);
     bool const has_shards = !node.replicated->shards().map()->empty();
     // The transaction may have placed the parent itself.
     auto const root_of = [&](schema::object_id object) {

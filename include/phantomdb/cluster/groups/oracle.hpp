@@ -1,0 +1,44 @@
+/// @file Defines `time_source`: the timestamp oracle on the root group's leader, and how other nodes ask it.
+///
+/// 1. The oracle issues rising times, above all that it has heard of, and otherwise follows its clock.
+/// 2. It stays at or below a bound that it commits a second ahead. A successor starts at that bound.
+/// 3. It answers after a read barrier, so a deposed oracle answers nobody.
+#pragma once
+
+#include <phantomdb/cluster/groups/messages.hpp>
+#include <phantomdb/mvcc/interrupt.hpp>
+
+#include <chrono>
+#include <cstdint>
+#include <mutex>
+
+namespace phantomdb::cluster {
+
+class group_node;
+
+/// A node owns one. It is thread-safe.
+class time_source {
+public:
+    explicit time_source(group_node& node) : node_(node) {}
+
+    /// Returns a time above those of all commits that were acknowledged before the call. The `count` times up to it are
+    /// given to nobody else. Throws 57P03 while the root group has no leader.
+    issued_time issue(std::uint64_t count = 1, mvcc::interrupt const* cancel = nullptr);
+    /// Does the same on the root group's leader. Throws `not_served_here` on another node.
+    issued_time issue_here(std::uint64_t count);
+
+    /// Returns a number that is unique in the cluster, and above those of rows that were inserted without Raft groups.
+    /// The numbers rise over all nodes while this node takes few of them. Throws as `issue`.
+    std::uint64_t next_row_number();
+
+private:
+    void extend_bound(group_time time, std::uint64_t epoch);
+
+    group_node& node_;
+
+    std::mutex mutex_;  // It guards the rest, which is about row numbers.
+    std::uint64_t next_row_ = 0, row_end_ = 0, rows_in_period_ = 0;
+    std::chrono::milliseconds period_start_{};
+};
+
+}  // namespace phantomdb::cluster

@@ -1,0 +1,68 @@
+/// @file Issues times and row numbers.
+#pragma once
+
+#include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/codec/archive.hpp>
+
+#include <algorithm>
+
+namespace phantomdb::cluster {
+
+issued_time time_source::issue(std::uint64_t count, mvcc::interrupt const* cancel) {
+    ++node_.counters().times;
+    return codec::unpack<issued_time>(node_.ask(root_group, group_request_kind::time, codec::pack(count), cancel));
+}
+
+issued_time time_source::issue_here(std::uint64_t count) {
+    group_replica& root = node_.root();
+    std::uint64_t const epoch = root.require_leader();
+    for (;;) {
+        group_time const known = node_.time().now();
+        group_time const time = std::max<group_time>(known + count, root.shard().wall_time());
+        if (time > stored_number(root.shard().stored(), group_key(group_key_kind::bound))) extend_bound(time, epoch);
+        else if (node_.time().advance(known, time)) return {time, root.close_below(time, epoch)};
+    }
+}
+
+void time_source::extend_bound(group_time time, std::uint64_t epoch) {
+    constexpr group_time lead_us = 1'000'000;
+    mvcc::local_shard& shard = node_.root().shard();
+    std::string const key = group_key(group_key_kind::bound);
+    mvcc::lock_owner owner(shard.new_transaction_id());
+    shard.locks().acquire(owner, key, mvcc::lock_mode::update, mvcc::lock_wait::block);
+    try {
+        if (time > stored_number(shard.stored(), key)) {
+            storage::write_batch batch;
+            batch.put(key, big_endian(time + lead_us));
+            node_.root().commit_records(std::move(batch), epoch);
+        }
+    } catch (...) {
+        shard.locks().release_all(owner);
+        throw;
+    }
+    shard.locks().release_all(owner);
+}
+
+std::uint64_t time_source::next_row_number() {
+    constexpr std::uint64_t rows_per_time = 16, taken_singly = 32, largest_block = 65536;
+    constexpr std::chrono::milliseconds period{1000};
+    std::unique_lock hold(mutex_);
+    if (auto const now = node_.around().now(); now - period_start_ > period) {
+        period_start_ = now;
+        rows_in_period_ = 0;
+    }
+    std::uint64_t const taken = ++rows_in_period_;
+    if (taken > taken_singly && next_row_ < row_end_) return next_row_++;
+    hold.unlock();
+    std::uint64_t const count = std::min(taken, largest_block) / rows_per_time + 1;
+    std::uint64_t const end = (issue(count).time + 1) * rows_per_time, first = end - count * rows_per_time;
+    hold.lock();
+    if (end > row_end_) {
+        next_row_ = first + 1;
+        row_end_ = end;
+    }
+    return first;
+}
+
+}  // namespace phantomdb::cluster

@@ -1,0 +1,197 @@
+/// @file Follows the log of a `group_replica`, and serves its reads.
+#pragma once
+
+#include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/cluster/groups/replica_surroundings.hpp>
+#include <phantomdb/codec/archive.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace phantomdb::cluster {
+
+group_replica::group_replica(group_node& node, group_id group, replica_parts parts, leader_services* services)
+    : node_(node),
+      group_(group),
+      parts_(std::move(parts)),
+      services_(services),
+      history_(node.around(), group, node.time(), node.limits()) {
+    if (group_ != root_group) {
+        around_ = std::make_unique<surroundings>(node.around(), group, *this);
+        participant_ = std::make_unique<participant<mvcc::local_shard>>(*around_, shard(), *this);
+    }
+    installed();
+}
+
+group_replica::~group_replica() = default;
+
+// ---- for the host ----
+
+void group_replica::applied(std::span<storage::logged_batch const> batches) {
+    if (!has_history()) {
+        std::string const map_prefix = group_key(group_key_kind::map);
+        auto const may_change_map = [&](storage::logged_batch const& batch) {
+            return batch.bytes.find(map_prefix) != std::string_view::npos;
+        };
+        if (std::ranges::any_of(batches, may_change_map)) installed();
+        return;
+    }
+    auto const map = group_ == root_group ? node_.map() : nullptr;
+    auto const commits = history_.applied(batches, shard().stored());
+    if (group_ != root_group) {
+        for (mvcc::queued_commit const& commit : commits) node_.root().shard().changes().count(*commit.batch);
+    } else if (node_.map() != map) {
+        node_.map_changed();
+    }
+}
+
+void group_replica::installed() {
+    storage::database_snapshot const stored = shard().stored();
+    if (group_ == root_group && !has_history() && group_map::read(stored).empty()) return;
+    history_.reset(stored);
+    shard().keep_commits_from(stored.lsn());
+    has_history_ = true;
+    if (group_ != root_group) return;
+    shard().route_by(node_);
+    node_.map_changed();
+}
+
+void group_replica::begin_epoch() {
+    // Earlier oracles have issued no time above their bound, and may have served snapshots up to it.
+    if (group_ == root_group) node_.time().raise(stored_number(shard().stored(), group_key(group_key_kind::bound)));
+}
+
+void group_replica::follow(bool is_leader, raft::term_number term) {
+    bool const has_led = leading_term_.exchange(is_leader ? term : 0) != 0;
+    history_.wake();
+    if (group_ == root_group) return;
+    if (has_led) shard().locks().break_waits();
+    if (is_leader) node_.announce(group_, term);
+}
+
+bool group_replica::hold_writers(bool holds) {
+    shard().set_handing_over(holds);
+    return !shard().has_admitted_writers() && participant_->transactions() == 0;
+}
+
+// ---- for the node ----
+
+void group_replica::receive(raft::node_id from, call_message message) {
+    participant_->receive(from, std::move(message));
+}
+
+void group_replica::tick() {
+    if (participant_ != nullptr) participant_->tick();
+}
+
+void group_replica::stop() {
+    leading_term_ = 0;
+    history_.stop();
+    if (participant_ == nullptr) return;
+    participant_->stop();
+    shard().locks().break_waits();
+}
+
+std::uint64_t group_replica::require_leader() const {
+    std::uint64_t const epoch = shard().epoch();
+    if (epoch == 0) throw not_served_here();
+    return epoch;
+}
+
+// ---- reads ----
+
+storage::lsn_type group_replica::close_below(group_time time, std::uint64_t epoch) {
+    storage::lsn_type const proposed = time != newest_time ? parts_.times->close_below(time, epoch) : 0;
+    auto const is_deposed = [&] { return shard().epoch() != epoch; };
+    try {
+        catch_up();
+    } catch (error const& failure) {
+        if (failure.code != no_leader_answers) throw;
+        throw not_served_here();
+    }
+    if (!history_.await_position(proposed, node_.limits().patience, is_deposed) || is_deposed())
+        throw not_served_here();
+    return history_.position();
+}
+
+opened_moment group_replica::open(read_point const& point) {
+    if (!has_history()) throw not_served_here();
+    opened_moment opened;
+    opened.time = point.time;
+    std::optional<group_moment> moment;
+    if (point.barrier) {
+        opened.barrier = *point.barrier;
+        if (history_.position() < opened.barrier) throw not_served_here();
+        moment = point.time == newest_time ? history_.at_position(opened.barrier) : history_.at_time(point.time);
+    } else {
+        opened.epoch = require_leader();
+        bool const is_trusted = point.trusted_epoch == opened.epoch || point.trusted_epoch == read_point::any_epoch;
+        if (point.time != newest_time || !is_trusted) opened.barrier = close_below(point.time, opened.epoch);
+        moment = history_.at_time(point.time);
+        if (point.time == newest_time) opened.barrier = moment->position;
+    }
+    if (!moment) {
+        throw error(errc::serialization_failure,
+                    "Raft group " + std::to_string(group_) + " no longer keeps its rows as of this snapshot")
+            .with_detail("Its replicas have restarted or moved, or have been unable to reach this node for a while.")
+            .with_hint("Run the transaction again.");
+    }
+    opened.moment = *std::move(moment);
+    return opened;
+}
+
+resolved_moment group_replica::resolve(opened_moment const& opened, wanted_keys const& wanted,
+                                       mvcc::interrupt const* cancel) const {
+    auto const late = history_.late_commits(
+        opened.moment, opened.time, [&](storage::write_batch const& writes) { return wanted.overlaps(writes); },
+        cancel);
+    resolved_moment resolved{snapshot_of(shard(), opened.moment, late, wanted), {}};
+    for (mvcc::queued_commit const& commit : late) resolved.late_commits.push_back(commit.lsn);
+    return resolved;
+}
+
+read_result group_replica::read(opened_moment const& opened, read_request const& request,
+                                mvcc::interrupt const* cancel) const {
+    // A snapshot with a time has the schema version and the map of that time, so it need not wait for their changes.
+    bool const reads_version = opened.time == newest_time;
+    std::string const version_key = group_key(group_key_kind::schema_version);
+    wanted_keys wanted{request.keys, request.range};
+    if (reads_version) wanted.keys.push_back(version_key);
+    for (shard_claim const& claim : request.claims) wanted.keys.push_back(ownership_key(claim.number));
+    std::ranges::sort(wanted.keys);
+    resolved_moment resolved = resolve(opened, wanted, cancel);
+    storage::database_snapshot const& snapshot = resolved.snapshot;
+
+    read_result result;
+    result.position = opened.moment.position;
+    result.barrier = opened.barrier;
+    result.epoch = opened.epoch;
+    result.late_commits = std::move(resolved.late_commits);
+    if (reads_version) result.schema_version = stored_number(snapshot, version_key);
+    result.is_moved = std::ranges::any_of(request.claims, [&](shard_claim const& claim) {
+        return stored_number(snapshot, ownership_key(claim.number)) != claim.generation;
+    });
+    if (result.is_moved) return result;
+
+    std::vector<std::string_view> const keys(request.keys.begin(), request.keys.end());
+    std::vector<std::optional<storage::stored_value>> values(keys.size());
+    if (!keys.empty()) snapshot.get_many(keys, values);
+    result.rows.reserve(values.size());
+    for (auto const& value : values)
+        result.rows.push_back(value ? found_row{true, std::string(value->value), value->lsn} : found_row{});
+    if (request.range)
+        result.page =
+            page_of(snapshot, request.range->first, request.range->second, request.is_backward, request.page_bytes);
+    return result;
+}
+
+followed_row group_replica::follow_row(followed_row row) {
+    require_leader();
+    row.outcome = row.position < history_.first_position()
+                      ? mvcc::row_history::outcome::unknown
+                      : shard().history().follow(row.key, row.position, history_.position());
+    return row;
+}
+
+}  // namespace phantomdb::cluster

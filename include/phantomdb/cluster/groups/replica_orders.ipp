@@ -1,0 +1,271 @@
+/// @file Carries out the locks, commits, prepares and outcomes of transactions on the leader of a group.
+#pragma once
+
+#include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/codec/archive.hpp>
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+namespace phantomdb::cluster {
+
+namespace {
+
+constexpr std::chrono::milliseconds record_poll{5};
+
+/// Holds locks that belong to no transaction.
+class record_locks {
+public:
+    explicit record_locks(mvcc::local_shard& shard) : table_(shard.locks()), owner_(shard.new_transaction_id()) {}
+    record_locks(record_locks const&) = delete;
+    record_locks& operator=(record_locks const&) = delete;
+    // NOLINTNEXTLINE(bugprone-exception-escape): The lock table reserves memory before it has to grant a lock.
+    ~record_locks() { table_.release_all(owner_); }
+
+    bool try_lock(std::string_view key) {
+        return table_.acquire(owner_, key, mvcc::lock_mode::update, mvcc::lock_wait::skip);
+    }
+
+private:
+    mvcc::lock_table& table_;
+    mvcc::lock_owner owner_;
+};
+
+bool has_feed_keys(storage::write_batch const& batch) {
+    bool is_stamped = false;
+    batch.for_each([&](std::string_view key, std::string_view) { is_stamped = is_stamped || mvcc::is_feed_key(key); },
+                   [&](std::string_view key) { is_stamped = is_stamped || mvcc::is_feed_key(key); },
+                   [](std::string_view, std::string_view) {});
+    return is_stamped;
+}
+
+}  // namespace
+
+std::string group_replica::answer(std::string_view question, std::uint64_t epoch) {
+    if (services_ == nullptr) throw error(errc::feature_not_supported, "only the root group counts for other nodes");
+    return services_->answer(question, epoch);
+}
+
+void group_replica::around_commit(storage::write_batch& batch, std::function<void()> const& commit) {
+    services_ != nullptr ? services_->around_commit(batch, commit) : commit();
+}
+
+std::string group_replica::carry_out(call_kind kind, std::string_view body, group_caller const& caller) {
+    if (kind == call_kind::lock_in_group) return codec::pack(lock(caller, codec::unpack<lock_order>(body)));
+    if (kind != call_kind::commit_in_group && kind != call_kind::prepare_in_group)
+        return leader_services::carry_out(kind, body, caller);
+    return codec::pack(commit(caller, codec::unpack<commit_order>(body)));
+}
+
+void group_replica::require_time(std::uint64_t epoch) {
+    if (group_ == root_group || timed_epoch_ == epoch) return;
+    node_.times().issue();
+    timed_epoch_ = epoch;
+}
+
+// ---- locks ----
+
+lock_result group_replica::lock(group_caller const& caller, lock_order const& order) {
+    return take_locks(caller, order, !order.reads);
+}
+
+lock_result group_replica::take_locks(group_caller const& caller, lock_order const& order, bool may_wait) {
+    node_.time().raise(order.time);
+    mvcc::lock_table& table = shard().locks();
+    mvcc::lock_owner& owner = *caller.owner;
+    if (may_wait) table.identify(owner, order.identity);
+    auto const acquire = [&](std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait) {
+        return table.acquire(owner, key, mode, may_wait ? wait : mvcc::lock_wait::skip,
+                             std::chrono::milliseconds(order.timeout_ms), caller.cancel);
+    };
+    auto const share = [&](std::string_view key) {
+        return acquire(key, mvcc::lock_mode::key_share, mvcc::lock_wait::block);
+    };
+
+    std::size_t const mark = owner.locks();
+    lock_result result;
+    try {
+        bool const has_tables = std::ranges::all_of(order.tables, share);
+        bool const has_shards = has_tables && std::ranges::all_of(order.claims, [&](shard_claim const& claim) {
+                                    return share(ownership_key(claim.number));
+                                });
+        while (has_shards && result.granted < order.keys.size() &&
+               acquire(order.keys[result.granted].key, order.keys[result.granted].mode, order.wait))
+            ++result.granted;
+        if (!has_tables || (!may_wait && result.granted < order.keys.size())) result.status = order_status::outdated;
+        else if (!has_shards) result.status = order_status::moved;
+        else result.status = check_locked(order, result, caller.cancel);
+    } catch (not_served_here const&) {
+        table.release_since(owner, mark);
+        throw mvcc::lock_table::leadership_lost();
+    } catch (...) {
+        table.release_since(owner, mark);
+        throw;
+    }
+    if (result.status != order_status::done) table.release_since(owner, mark);
+    result.time = node_.time().now();
+    return result;
+}
+
+/// Checks the claims and the reads of an order whose locks are granted, and adds the values of its keys to `result`.
+order_status group_replica::check_locked(lock_order const& order, lock_result& result, mvcc::interrupt const* cancel) {
+    // The caller's own replica of the root group catches up instead, and an order with reads has its values.
+    bool const sends_rows = group_ != root_group && !order.reads;
+    auto const granted = std::span(order.keys).first(sends_rows ? result.granted : 0);
+    std::string const version_key = group_key(group_key_kind::schema_version);
+    wanted_keys wanted{{version_key}, {}};
+    for (shard_claim const& claim : order.claims) wanted.keys.push_back(ownership_key(claim.number));
+    for (mvcc::lock_request const& request : granted) wanted.keys.push_back(request.key);
+    if (order.reads) {
+        for (auto const& [key, is_present] : order.reads->is_present) wanted.keys.push_back(key);
+    }
+    // A commit in a group whose locks the transaction already has checks nothing, and must not wait for DDL.
+    if (order.tables.empty() && order.claims.empty() && order.keys.empty() && !order.reads) return order_status::done;
+    std::ranges::sort(wanted.keys);
+    storage::database_snapshot const newest =
+        has_history() ? resolve({history_.newest()}, wanted, cancel).snapshot : shard().with_staged(shard().stored());
+
+    result.schema_version = stored_number(newest, version_key);
+    for (shard_claim const& claim : order.claims) {
+        if (stored_number(newest, ownership_key(claim.number)) != claim.generation) return order_status::moved;
+    }
+    if (order.reads) {
+        if (order.reads->schema_version.value_or(result.schema_version) != result.schema_version)
+            return order_status::outdated;
+        for (auto const& [key, is_present] : order.reads->is_present) {
+            auto const row = newest.get(key);
+            if (row.has_value() != is_present || (row && row->lsn > order.reads->position))
+                return order_status::outdated;
+        }
+    }
+    for (std::size_t bytes = 0; mvcc::lock_request const& request : granted) {
+        auto const row = newest.get(request.key);
+        if (row && (bytes += row->value.size()) > node_.limits().pages.page_bytes) break;
+        result.rows.push_back(row ? found_row{true, std::string(row->value), row->lsn} : found_row{});
+    }
+    return order_status::done;
+}
+
+// ---- commits ----
+
+commit_result group_replica::commit(group_caller const& caller, commit_order order) {
+    if (!order.participants.empty()) {
+        // A prepare can arrive twice, and the first one then has the locks.
+        if (auto const record = stored_record(order.id); record && record->state != commit_state::aborted)
+            return {order_status::done, record->time, 0};
+    }
+    require_time(caller.epoch);
+    if (order_status const status = take_locks(caller, order.locks, false).status; status != order_status::done)
+        return {status, node_.time().now(), 0};
+
+    if (order.reads) order.reads->seen_commits = std::move(order.seen_commits);
+    mvcc::commit_request request{storage::write_batch::from_bytes(std::move(order.batch)),
+                                 order.position,
+                                 order.reads ? &*order.reads : nullptr,
+                                 true,
+                                 caller.epoch,
+                                 order.is_stamped};
+    if (!order.participants.empty()) return prepare(caller, order, std::move(request));
+    storage::lsn_type lsn = 0;
+    auto const commit = [&] {
+        if (!caller.mark.empty()) request.batch.erase(caller.mark);
+        lsn = shard().commit(std::move(request));
+    };
+    if (order.label) {
+        order.label->transaction = caller.owner->id();
+        request.is_stamped = false;
+        shard().hold(std::move(request), {*order.label, caller.owner, order.most_held});
+    } else if (order.leaves_catalog_to_leader || !caller.mark.empty()) {
+        around_commit(request.batch, commit);
+    } else {
+        commit();
+    }
+    return {order_status::done, node_.time().now(), lsn};
+}
+
+commit_result group_replica::prepare(group_caller const& caller, commit_order const& order,
+                                     mvcc::commit_request request) {
+    auto const refusal = [] {
+        return error(errc::serialization_failure, "the transaction was aborted, because its commit took too long")
+            .with_hint("Run the transaction again.");
+    };
+    // Whoever refuses the transaction takes the same lock.
+    if (!shard().locks().acquire(*caller.owner, order.id.record_key(), mvcc::lock_mode::update,
+                                 mvcc::lock_wait::skip) ||
+        stored_record(order.id))
+        throw refusal();
+    storage::write_batch record;
+    record.put(order.id.record_key(), commit_record{commit_state::prepared, 0, order.participants}.bytes());
+    mvcc::held_label const label{order.id.held_name(), caller.owner->id()};
+    request.is_stamped = false;  // The outcome gets the time of the change feeds.
+    shard().hold(std::move(request), {label, caller.owner, std::numeric_limits<std::size_t>::max(), &record});
+
+    auto const vote = stored_record(order.id);
+    if (!vote || vote->state == commit_state::aborted) throw refusal();
+    return {order_status::done, vote->time, 0};
+}
+
+std::optional<commit_record> group_replica::stored_record(commit_id id) const {
+    storage::database_snapshot const stored = shard().stored();
+    auto const record = stored.get(id.record_key());
+    return record ? std::optional(commit_record::from_bytes(record->value)) : std::nullopt;
+}
+
+void group_replica::commit_records(storage::write_batch batch, std::uint64_t epoch) {
+    shard().commit({std::move(batch), 0, nullptr, true, epoch});
+}
+
+commit_record group_replica::find_record(record_request const& request) {
+    std::uint64_t const epoch = require_leader();
+    if (!request.refuses) close_below(newest_time, epoch);
+    for (;; node_.pause(record_poll)) {
+        record_locks locks(shard());
+        bool const is_locked = request.refuses && locks.try_lock(request.id.record_key());
+        if (auto record = stored_record(request.id); record || !request.refuses)
+            return record.value_or(commit_record{});
+        if (shard().epoch() != epoch) throw not_served_here();
+        if (!is_locked) continue;  // The prepare is on its way through the log.
+        commit_record const refusal{commit_state::aborted, 0, request.participants};
+        storage::write_batch batch;
+        batch.put(request.id.record_key(), refusal.bytes());
+        commit_records(std::move(batch), epoch);
+        return refusal;
+    }
+}
+
+storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
+    std::uint64_t const epoch = require_leader();
+    node_.time().raise(request.commit_time.value_or(0));
+    if (!stored_record(request.id)) close_below(newest_time, epoch);  // A deposed leader may lack the record.
+    std::string const name = request.id.held_name();
+    for (;; node_.pause(record_poll)) {
+        auto const record = stored_record(request.id);
+        if (!record || record->state != commit_state::prepared) return shard().stored().lsn();
+        if (shard().epoch() != epoch) throw not_served_here();
+        auto const prepared = history_.undecided(request.id);
+        if (prepared == nullptr) continue;  // The history follows the store in a moment.
+        require_time(epoch);
+        try {
+            auto claim = shard().held().take(name);
+            storage::write_batch batch = request.commit_time ? prepared->writes : storage::write_batch();
+            commit_state const state = request.commit_time ? commit_state::committed : commit_state::aborted;
+            batch.put(request.id.record_key(),
+                      commit_record{state, request.commit_time.value_or(0), prepared->participants}.bytes());
+            batch.erase(mvcc::held_label_key(name));
+            batch.erase(mvcc::held_content_key(name));
+            bool const is_stamped = group_ == root_group && has_feed_keys(batch);
+            around_commit(batch, [&] { shard().commit({std::move(batch), 0, nullptr, true, epoch, is_stamped}); });
+            claim.remove();
+        } catch (error const& failure) {
+            // Another thread has the claim, or has just used it.
+            if (failure.code != errc::object_not_in_prerequisite_state && failure.code != errc::undefined_object) throw;
+            continue;
+        }
+        return shard().stored().lsn();
+    }
+}
+
+}  // namespace phantomdb::cluster

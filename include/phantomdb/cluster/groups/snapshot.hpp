@@ -1,0 +1,160 @@
+/// @file Defines `group_snapshot`, through which a snapshot of the root group reads all Raft groups.
+///
+/// It makes no call until it is read. Each group is *bound* to a position at its first read, which goes to the group's
+/// leader. Later reads use this node's replica if that has come so far, and else any replica.
+///
+/// The catalog and the other records of the system always come from the root snapshot itself.
+#pragma once
+
+#include <phantomdb/cluster/groups/messages.hpp>
+#include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/snapshot_reports.hpp>
+#include <phantomdb/cluster/shards/part_cursor.hpp>
+#include <phantomdb/storage/routed_rows.hpp>
+
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace phantomdb::cluster {
+
+using cached_rows = std::map<std::string, std::optional<storage::stored_value>, std::less<>>;
+
+/// A transaction shares this with its reads of the newest state.
+struct lock_knowledge {
+    std::mutex mutex;
+    cached_rows rows;  ///< These came with their locks.
+    std::size_t bytes = 0;
+    /// It has locks in these epochs, so its commit proves that their leaders still led.
+    std::map<group_id, std::uint64_t> epochs;
+    bool is_root_current = true;  ///< The root replica has caught up since the last lock.
+};
+
+/// Says what a snapshot has read in one group.
+struct group_reads {
+    storage::lsn_type position = 0;
+    std::uint64_t epoch = 0;  ///< It is 0 unless the leader has bound the group.
+    std::set<shard_claim> claims;
+    std::vector<storage::lsn_type> late_commits;
+    std::map<std::string, bool> is_present;  ///< Only an attempt records its keys.
+};
+
+/// It is thread-safe. Reads throw 57P03 if a group has no leader, and `serialization_failure` if the state is no longer
+/// kept or if DDL has changed the table between the root snapshot and the time.
+class group_snapshot final : public storage::routed_rows, private part_source<storage::database_snapshot> {
+public:
+    /// Unless one of the next three is called before the first read, it reads all groups at a time from the oracle.
+    group_snapshot(group_node& node, storage::database_snapshot root);
+    /// Returns null for a snapshot of one log.
+    static group_snapshot const* of(storage::database_snapshot const& snapshot);
+
+    /// If the first read is of `table`'s family and stays in one group, it reads that group's newest state and asks no
+    /// oracle. Reads throw `statement_restart` if they then need another group, or if the root snapshot lacks DDL.
+    /// `trusted` says for each group which leader need not prove its leadership, and `otherwise` for the rest.
+    void read_one_group(std::uint32_t table, std::map<group_id, std::uint64_t> trusted, std::uint64_t otherwise) const;
+    /// Reads keys on this node's replicas as they are, and records them. Scans throw `statement_restart`.
+    void read_for_attempt() const;
+    /// Reads each group's newest state. It binds `statement` before it reads a key that is not locked.
+    void read_newest(std::shared_ptr<lock_knowledge> locks, storage::database_snapshot statement) const;
+
+    /// Gets the time now, if it has none. Returns whether the root snapshot has all DDL before that time.
+    bool fix_time() const;
+    /// Returns whether it has a time, or has read a group without one.
+    bool is_bound() const;
+    /// Makes the groups keep the commits that follow it.
+    void keep_commits() const { entry_.set_serializable(); }
+    /// Returns 0 while it has none.
+    group_time time() const;
+    /// Returns the map by which it reads. It gets the time if it needs one.
+    std::shared_ptr<group_map const> map() const;
+    std::uint64_t schema_version() const;
+    std::map<group_id, group_reads> reads() const;
+    /// Returns the group in which it reads `key`, and its position there. It binds that group if need be.
+    std::pair<group_id, storage::lsn_type> position_of(std::string_view key) const;
+
+    // ---- routed_rows ----
+
+    std::optional<storage::stored_value> get(std::string_view key) const override;
+    void get_many(std::span<std::string_view const> keys,
+                  std::span<std::optional<storage::stored_value>> out) const override;
+    std::uint64_t count(std::string_view from, std::string_view to) const override;
+    std::unique_ptr<storage::routed_cursor> cursor(std::string_view from, std::string_view to) const override;
+    std::unique_ptr<storage::column_cursor> columns(storage::column_request const& request) const override;
+    bool has_all_here() const override { return false; }
+    bool is_reachable(std::string_view from, std::string_view to) const override;
+    bool is_at_hand(std::string_view key) const override;
+    bool is_unwritten_since(std::string_view, storage::lsn_type) const override { return false; }
+    std::uint64_t serial() const override { return serial_; }
+    routed_rows const* stored_rows() const override { return nullptr; }
+
+private:
+    enum class read_mode : std::uint8_t { at_time, one_group, attempt, newest };
+    struct binding {
+        storage::lsn_type position = 0, barrier = 0;
+        std::shared_ptr<group_replica> replica;  // It is null unless this node has the state.
+        opened_moment opened;
+    };
+    using shared_binding = std::shared_ptr<binding const>;
+    using request_list = std::vector<std::pair<group_id, read_request>>;
+    using group_finder = std::function<std::set<group_id>(group_map const&)>;
+    /// The map was outdated, and has been renewed.
+    struct map_renewed : std::exception {};
+
+    // In snapshot.ipp: which map and which groups a read uses.
+    bool reads_root_directly(std::string_view key) const;
+    bool find_cached(std::string_view key, std::optional<storage::stored_value>& value) const;
+    std::shared_ptr<group_map const> map_for(std::uint32_t object, group_finder const& groups) const;
+    void require_definition(std::uint32_t object) const;
+    template <class Read>
+    void retry_after_moves(Read const& read) const;
+    void fetch_keys(std::span<std::string_view const> keys, std::vector<std::size_t> const& wanted,
+                    std::span<std::optional<storage::stored_value>> out) const;
+    void enter(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t page_bytes) const override;
+    void enter_groups(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t page_bytes) const;
+    static request_list requests_for(group_span const& span, std::string_view from, std::string_view to);
+    std::optional<storage::database_snapshot> local_range(group_id group, read_request request, key_range range) const;
+
+    // In snapshot_bindings.ipp: how a request reaches a replica.
+    std::vector<read_result> read_all(request_list& requests) const;
+    read_result read_in(group_id group, read_request& request) const;
+    read_result read_remotely(group_id group, read_request& request, shared_binding const& known) const;
+    /// Returns false if another thread has bound the group elsewhere, so that the read must be repeated.
+    bool accept(group_id group, read_request const& request, read_result const& result) const;
+    void refuse_outdated(group_id group, read_result const& result) const;
+    shared_binding find_binding(group_id group) const;
+    shared_binding bind_locally(group_id group, read_request const& request) const;
+    shared_binding bind_root() const;
+    shared_binding install(group_id group, std::shared_ptr<group_replica> replica, opened_moment opened) const;
+    read_point point_of(group_id group, shared_binding const& known) const;
+
+    group_node& node_;
+    storage::database_snapshot const root_;
+    std::uint64_t const serial_;
+    mutable snapshot_reports::entry entry_;
+
+    // These are set before the first read.
+    mutable read_mode mode_ = read_mode::at_time;
+    mutable std::uint32_t table_ = 0;
+    mutable std::map<group_id, std::uint64_t> trusted_;
+    mutable std::uint64_t otherwise_trusted_ = 0;
+    mutable std::shared_ptr<lock_knowledge> locks_;
+    mutable storage::database_snapshot statement_;
+
+    mutable std::mutex mutex_;  // It is never held during a wait.
+    mutable group_time time_ = 0;
+    mutable std::shared_ptr<group_map const> map_;
+    mutable std::optional<group_id> only_group_;
+    mutable bool lacks_definitions_ = false;
+    mutable bool has_read_root_directly_ = false;  // It has read a client's record before it had a time.
+    mutable std::map<group_id, shared_binding> bindings_;
+    mutable std::map<group_id, group_reads> reads_;
+    mutable cached_rows cache_;
+    mutable std::size_t cache_bytes_ = 0;
+    mutable std::vector<storage::database_snapshot> column_sources_;
+};
+
+}  // namespace phantomdb::cluster

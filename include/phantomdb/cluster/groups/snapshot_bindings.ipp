@@ -1,0 +1,206 @@
+/// @file Binds the groups of a `group_snapshot` to positions, and gets its requests to replicas.
+#pragma once
+
+#include <phantomdb/cluster/groups/snapshot.hpp>
+#include <phantomdb/codec/archive.hpp>
+#include <phantomdb/mvcc/options.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace phantomdb::cluster {
+
+std::vector<read_result> group_snapshot::read_all(request_list& requests) const {
+    // The requests to other nodes leave first, so that all groups work at once.
+    std::vector<std::optional<pending_call>> calls(requests.size());
+    for (std::size_t i = 0; requests.size() > 1 && i < requests.size(); ++i) {
+        auto& [group, request] = requests[i];
+        shared_binding const known = find_binding(group);
+        raft::node_id const leader = node_.leader_of(group);
+        bool const may_be_local =
+            group == root_group || leader == node_.self() ||
+            ((known != nullptr || mode_ == read_mode::attempt) && node_.replica(group) != nullptr);
+        if (may_be_local || leader == raft::nobody) continue;
+        request.point = point_of(group, known);
+        calls[i].emplace(node_.send(leader, group, group_request_kind::read, codec::pack(request)));
+    }
+    std::vector<read_result> results;
+    results.reserve(requests.size());
+    for (std::size_t i = 0; i < requests.size(); ++i) {
+        auto& [group, request] = requests[i];
+        std::optional<std::string> reply;
+        try {
+            if (calls[i]) reply = node_.await(*calls[i], nullptr);
+        } catch (error const& failure) {
+            if (failure.code != errc::serialization_failure) throw;  // Another replica may still have the state.
+        }
+        if (reply) results.push_back(codec::unpack<read_result>(*reply));
+        else results.emplace_back();
+        if (!reply || !accept(group, request, results.back())) results.back() = read_in(group, request);
+    }
+    return results;
+}
+
+read_result group_snapshot::read_in(group_id group, read_request& request) const {
+    for (;;) {
+        shared_binding const known = bind_locally(group, request);
+        std::optional<read_result> result;
+        try {
+            if (known != nullptr && known->replica != nullptr)
+                result = known->replica->read(known->opened, request, nullptr);
+        } catch (not_served_here const&) {
+            result.reset();  // The replica has stopped, or a Raft snapshot has skipped an outcome.
+        }
+        if (!result) result = read_remotely(group, request, known);
+        if (accept(group, request, *result)) return *std::move(result);
+    }
+}
+
+read_result group_snapshot::read_remotely(group_id group, read_request& request, shared_binding const& known) const {
+    request.point = point_of(group, known);
+    std::string const body = codec::pack(request);
+    auto const map = node_.map();
+    if (auto const record = map->groups().find(group); known != nullptr && record != map->groups().end()) {
+        std::vector<raft::node_id> nodes;
+        for (auto const& [replica, node] : record->second.replicas) {
+            if (node != node_.self()) nodes.push_back(node);
+        }
+        std::ranges::partition(nodes, [leader = node_.leader_of(group)](raft::node_id node) { return node == leader; });
+        for (raft::node_id const node : nodes) {
+            try {
+                pending_call call = node_.send(node, group, group_request_kind::read, body);
+                if (auto const reply = node_.await(call, nullptr)) return codec::unpack<read_result>(*reply);
+            } catch (error const& failure) {
+                if (failure.code != errc::serialization_failure) throw;  // Another replica may still have the state.
+            }
+        }
+    }
+    return codec::unpack<read_result>(node_.ask(group, group_request_kind::read, body));
+}
+
+bool group_snapshot::accept(group_id group, read_request const& request, read_result const& result) const {
+    refuse_outdated(group, result);
+    std::lock_guard const hold(mutex_);
+    shared_binding& known = bindings_[group];
+    if (known == nullptr) {
+        known = std::make_shared<binding const>(binding{result.position, result.barrier, nullptr, {}});
+        if (time_ == 0) entry_.add_position(group, result.position);
+    } else if (time_ == 0 && known->position != result.position) {
+        return false;
+    }
+    auto const [entry, is_first] = reads_.try_emplace(group);
+    group_reads& reads = entry->second;
+    if (is_first) {
+        reads.position = known->position;
+        reads.epoch = result.epoch;
+    }
+    reads.claims.insert(request.claims.begin(), request.claims.end());
+    for (storage::lsn_type const lsn : result.late_commits) {
+        if (std::ranges::count(reads.late_commits, lsn) == 0) reads.late_commits.push_back(lsn);
+    }
+    return true;
+}
+
+void group_snapshot::refuse_outdated(group_id group, read_result const& result) const {
+    if (time() != 0) {
+        if (!result.is_moved) return;
+        throw error(errc::internal_error,
+                    "Raft group " + std::to_string(group) + " does not own a shard that the map gives it");
+    }
+    if (mode_ != read_mode::newest) {
+        if (result.is_moved || result.schema_version != schema_version()) throw mvcc::statement_restart();
+        return;
+    }
+    // DDL may have placed an object differently without changing any shard.
+    if (result.is_moved || result.schema_version > node_.root().history().metadata().schema_version)
+        node_.root().catch_up();
+    auto newest = node_.map();
+    std::lock_guard const hold(mutex_);
+    if (!result.is_moved && newest == map_) return;
+    map_ = std::move(newest);
+    bindings_.clear();
+    throw map_renewed();
+}
+
+group_snapshot::shared_binding group_snapshot::find_binding(group_id group) const {
+    std::lock_guard const hold(mutex_);
+    auto const entry = bindings_.find(group);
+    return entry != bindings_.end() ? entry->second : nullptr;
+}
+
+read_point group_snapshot::point_of(group_id group, shared_binding const& known) const {
+    read_point point;
+    if (group_time const fixed = time()) point.time = fixed;
+    if (known != nullptr) point.barrier = known->barrier;
+    auto const trusted_in = [&](std::map<group_id, std::uint64_t> const& epochs) {
+        auto const entry = epochs.find(group);
+        return entry != epochs.end() ? entry->second : otherwise_trusted_;
+    };
+    if (locks_ == nullptr) {
+        point.trusted_epoch = trusted_in(trusted_);
+    } else {
+        std::lock_guard const hold(locks_->mutex);
+        point.trusted_epoch = trusted_in(locks_->epochs);
+    }
+    return point;
+}
+
+group_snapshot::shared_binding group_snapshot::bind_locally(group_id group, read_request const& request) const {
+    shared_binding known = find_binding(group);
+    if (known != nullptr && known->replica != nullptr) return known;
+    if (group == root_group) return bind_root();
+    auto replica = node_.replica(group);
+    if (replica == nullptr) return known;
+    if (known == nullptr && replica->shard().epoch() == 0) {
+        if (mode_ != read_mode::attempt) return nullptr;
+        // An attempt on a replica that lacks this node's own last commit of the key would only fail.
+        group_moment moment = replica->history().newest();
+        auto const is_behind = [&](std::string const& key) {
+            return moment.position < node_.last_commit_of(group, key);
+        };
+        if (moment.position == 0 || std::ranges::any_of(request.keys, is_behind)) return nullptr;
+        storage::lsn_type const position = moment.position;
+        return install(group, std::move(replica), {std::move(moment), newest_time, position});
+    }
+    try {
+        opened_moment opened = replica->open(point_of(group, known));
+        return install(group, std::move(replica), std::move(opened));
+    } catch (not_served_here const&) {
+        return known;
+    } catch (error const& failure) {
+        if (failure.code != errc::serialization_failure || known == nullptr) throw;
+        return known;
+    }
+}
+
+/// A snapshot with a time has bound the root group already.
+group_snapshot::shared_binding group_snapshot::bind_root() const {
+    auto root = node_.replica(root_group);
+    bool is_current = mode_ == read_mode::attempt;
+    if (locks_ != nullptr) {
+        std::lock_guard const hold(locks_->mutex);
+        is_current = locks_->is_root_current;
+    }
+    if (!is_current) root->catch_up();
+    if (locks_ != nullptr) {
+        std::lock_guard const hold(locks_->mutex);
+        locks_->is_root_current = true;
+    }
+    group_moment moment = root->has_history() ? root->history().newest() : group_moment{root_, {}, {}, root_.lsn()};
+    storage::lsn_type const position = moment.position;
+    return install(root_group, std::move(root), {std::move(moment), newest_time, position});
+}
+
+group_snapshot::shared_binding group_snapshot::install(group_id group, std::shared_ptr<group_replica> replica,
+                                                       opened_moment opened) const {
+    auto local = std::make_shared<binding>(
+        binding{opened.moment.position, opened.barrier, std::move(replica), std::move(opened)});
+    std::lock_guard const hold(mutex_);
+    shared_binding& known = bindings_[group];
+    if (known != nullptr && (known->replica != nullptr || (time_ == 0 && known->position != local->position)))
+        return known;
+    if (known != nullptr) local->position = known->position;
+    return known = std::move(local);
+}
+
+}  // namespace phantomdb::cluster

@@ -1,0 +1,68 @@
+/// @file Defines `two_phase_commits`: how a transaction commits in several Raft groups, and how any node recovers it.
+///
+/// 1. The session's node prepares all participants at once. Once all have the record, the transaction is committed, at
+///    the greatest of their times.
+/// 2. A session that lacks a vote, or a participant that is undecided for a second, asks all participants. One without
+///    a record first commits a refusal. A timeout alone never aborts.
+/// 3. The outcome goes to the root group first. Whoever sees it in another group therefore finds it in the root too.
+/// 4. Records are kept until the session's node reports that all participants have the outcome, or has gone.
+#pragma once
+
+#include <phantomdb/cluster/groups/messages.hpp>
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <vector>
+
+namespace phantomdb::cluster {
+
+class group_node;
+class group_replica;
+
+/// A node owns one. It is thread-safe.
+class two_phase_commits {
+public:
+    /// Prepares participant `index` and returns its vote. If it throws, the participant may or may not be prepared.
+    using prepare_function = std::function<group_time(std::size_t index, commit_id id)>;
+
+    explicit two_phase_commits(group_node& node) : node_(node) {}
+
+    /// `participants` rise. If the transaction aborts, it throws what a prepare threw. It throws 08007 if the outcome
+    /// is not known in time. With `awaits_outcomes`, it waits a limited time for the participants to apply the outcome.
+    void commit(std::vector<group_id> const& participants, prepare_function const& prepare, bool awaits_outcomes);
+
+    /// Starts the recovery of overdue commits in the groups that this node leads.
+    void tick();
+    /// All commits of this process with lower numbers have reached their participants.
+    std::uint64_t finished_below() const;
+    /// Deletes the records that nobody will ask for, in the groups that this node leads. One thread calls it at a time.
+    void forget_records(std::map<std::uint64_t, std::uint64_t> const& finished_below);
+
+private:
+    using milliseconds = std::chrono::milliseconds;
+    using outcome = std::optional<group_time>;  // It is absent for an abort.
+    struct delivery;
+
+    /// Throws 57P03 if the participants that answer cannot tell.
+    outcome find_outcome(commit_id id, std::vector<group_id> const& participants);
+    /// Throws 57P03 unless all participants have applied the outcome.
+    void announce(commit_id id, std::vector<group_id> const& participants, outcome decided);
+    std::shared_ptr<delivery> deliver(commit_id id, std::vector<group_id> const& participants,
+                                      std::optional<outcome> known);
+    bool is_abandoned(commit_id id, commit_record const& record);
+
+    group_node& node_;
+    std::map<std::uint64_t, milliseconds> silent_since_;  // It has processes. Only `forget_records` uses it.
+
+    mutable std::mutex mutex_;
+    std::uint64_t last_number_ = 0;
+    std::set<std::uint64_t> unfinished_;
+    std::set<commit_id> recovering_;
+};
+
+}  // namespace phantomdb::cluster

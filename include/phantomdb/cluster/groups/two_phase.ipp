@@ -1,0 +1,196 @@
+/// @file Decides, delivers and recovers commits in several Raft groups.
+#pragma once
+
+#include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/two_phase.hpp>
+#include <phantomdb/codec/archive.hpp>
+
+#include <algorithm>
+#include <condition_variable>
+#include <exception>
+
+namespace phantomdb::cluster {
+
+struct two_phase_commits::delivery {
+    std::mutex mutex;
+    std::condition_variable changed;
+    bool is_over = false;
+};
+
+void two_phase_commits::commit(std::vector<group_id> const& participants, prepare_function const& prepare,
+                               bool awaits_outcomes) {
+    milliseconds const begun = node_.around().now();
+    commit_id id{node_.process(), 0};
+    {
+        std::lock_guard const hold(mutex_);
+        unfinished_.insert(id.number = ++last_number_);
+    }
+    std::vector<group_time> votes(participants.size());
+    std::vector<std::exception_ptr> failures(participants.size());
+    node_.in_parallel(participants.size(), [&](std::size_t i) {
+        try {
+            votes[i] = prepare(i, id);
+        } catch (...) {
+            failures[i] = std::current_exception();
+        }
+    });
+
+    auto const failure = std::ranges::find_if(failures, [](std::exception_ptr const& one) { return one != nullptr; });
+    std::optional<outcome> decided;
+    try {
+        decided = failure == failures.end() ? outcome(std::ranges::max(votes)) : find_outcome(id, participants);
+    } catch (std::exception const&) {
+        decided.reset();
+    }
+    // The others may have taken this process for gone, and have forgotten a commit.
+    if (decided == std::optional(outcome()) && node_.around().now() - begun > node_.limits().abandon_after / 2)
+        decided.reset();
+    auto const progress = deliver(id, participants, decided);
+    if (!decided) throw coordinator::unknown_error("Check phantom.transaction_status before you run it again.");
+
+    if (*decided) node_.time().raise(**decided);
+    // After an abort, the client's next attempt must not meet the locks of this one.
+    if (awaits_outcomes || !*decided) {
+        std::unique_lock hold(progress->mutex);
+        node_.around().wait(hold, progress->changed, [&] { return progress->is_over; }, node_.limits().patience);
+    }
+    if (!*decided) std::rethrow_exception(*failure);
+    ++node_.counters().two_phase_commits;
+}
+
+std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_id id,
+                                                                        std::vector<group_id> const& participants,
+                                                                        std::optional<outcome> known) {
+    auto const progress = std::make_shared<delivery>();
+    auto keep_trying = [this, id, participants, known]() mutable {
+        for (;; node_.pause(node_.limits().report_interval)) {
+            try {
+                if (!known) known = find_outcome(id, participants);
+                return announce(id, participants, *known);
+            } catch (error const&) {
+                continue;  // A participant has no leader, or no disk space.
+            }
+        }
+    };
+    bool const has_task = node_.spawn([this, id, progress, keep_trying]() mutable {
+        try {
+            keep_trying();
+            std::lock_guard const hold(mutex_);
+            unfinished_.erase(id.number);
+        } catch (
+            std::exception const&) {  // NOLINT(bugprone-empty-catch): The node stops, and the participants recover.
+        }
+        std::lock_guard const hold(progress->mutex);
+        progress->is_over = true;
+        progress->changed.notify_all();
+    });
+    if (!has_task) progress->is_over = true;
+    return progress;
+}
+
+two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants) {
+    std::string const request = codec::pack(record_request{id, participants, true});
+    std::vector<commit_record> records(participants.size());
+    node_.in_parallel(participants.size(), [&](std::size_t i) {
+        try {
+            records[i] = codec::unpack<commit_record>(node_.ask(participants[i], group_request_kind::record, request));
+        } catch (std::exception const&) {
+            records[i].state = commit_state::absent;
+        }
+    });
+    auto const with = [&](commit_state state) { return std::ranges::find(records, state, &commit_record::state); };
+    if (auto const record = with(commit_state::committed); record != records.end()) return record->time;
+    if (with(commit_state::aborted) != records.end()) return std::nullopt;
+    if (auto const silent = with(commit_state::absent); silent != records.end())
+        throw group_node::no_leader(participants[static_cast<std::size_t>(silent - records.begin())]);
+    return std::ranges::max(records, {}, &commit_record::time).time;
+}
+
+void two_phase_commits::announce(commit_id id, std::vector<group_id> const& participants, outcome decided) {
+    std::string const request = codec::pack(outcome_request{id, decided});
+    std::span<group_id const> others = participants;
+    std::optional<storage::lsn_type> root_position;
+    if (decided && others.front() == root_group) {
+        root_position = codec::unpack<storage::lsn_type>(node_.ask(root_group, group_request_kind::outcome, request));
+        others = others.subspan(1);
+    }
+    std::vector<char> is_applied(others.size());
+    node_.in_parallel(others.size(), [&](std::size_t i) {
+        try {
+            node_.ask(others[i], group_request_kind::outcome, request);
+            is_applied[i] = 1;
+        } catch (std::exception const&) {
+            is_applied[i] = 0;
+        }
+    });
+    if (root_position) node_.await_root(*root_position);
+    if (auto const silent = std::ranges::find(is_applied, 0); silent != is_applied.end())
+        throw group_node::no_leader(others[static_cast<std::size_t>(silent - is_applied.begin())]);
+}
+
+std::uint64_t two_phase_commits::finished_below() const {
+    std::lock_guard const hold(mutex_);
+    return unfinished_.empty() ? last_number_ + 1 : *unfinished_.begin();
+}
+
+void two_phase_commits::tick() {
+    for (auto const& replica : node_.replicas()) {
+        if (replica->shard().epoch() == 0) continue;
+        for (auto const& commit : replica->history().all_undecided()) {
+            if (node_.around().now() - commit->since < node_.limits().recover_after) continue;
+            if (std::lock_guard const hold(mutex_); !recovering_.insert(commit->id).second) continue;
+            auto const end = [this, id = commit->id] {
+                std::lock_guard const hold(mutex_);
+                recovering_.erase(id);
+            };
+            auto const recover = [this, commit, end] {
+                try {
+                    announce(commit->id, commit->participants, find_outcome(commit->id, commit->participants));
+                    ++node_.counters().recovered_commits;
+                } catch (std::exception const&) {
+                    return end();  // The next tick tries again.
+                }
+                end();
+            };
+            if (!node_.spawn(recover)) end();
+        }
+    }
+}
+
+bool two_phase_commits::is_abandoned(commit_id id, commit_record const& record) {
+    milliseconds const now = node_.around().now();
+    if (now - silent_since_.try_emplace(id.process, now).first->second < node_.limits().abandon_after) return false;
+    std::string const request = codec::pack(record_request{id, record.participants, false});
+    auto const map = node_.map();
+    return std::ranges::none_of(record.participants, [&](group_id group) {
+        if (group != root_group && !map->groups().contains(group)) return false;
+        std::string const reply =
+            node_.ask(group, group_request_kind::record, request, nullptr, node_.limits().report_interval);
+        return codec::unpack<commit_record>(reply).state == commit_state::prepared;
+    });
+}
+
+void two_phase_commits::forget_records(std::map<std::uint64_t, std::uint64_t> const& finished_below) {
+    constexpr std::size_t most_at_once = 20'000;
+    std::erase_if(silent_since_, [&](auto const& process) { return finished_below.contains(process.first); });
+    std::string const prefix = group_key(group_key_kind::commit_record);
+    for (auto const& replica : node_.replicas()) {
+        std::uint64_t const epoch = replica->shard().epoch();
+        if (epoch == 0) continue;
+        storage::write_batch batch;
+        storage::database_snapshot const stored = replica->shard().stored();
+        auto cursor = stored.cursor(prefix, codec::prefix_end(prefix));
+        for (cursor.seek(prefix); cursor.valid() && cursor.key().starts_with(prefix) && batch.size() < most_at_once;
+             cursor.next()) {
+            commit_record const record = commit_record::from_bytes(cursor.value());
+            if (record.state == commit_state::prepared) continue;
+            commit_id const id = commit_id::of_record(cursor.key());
+            auto const process = finished_below.find(id.process);
+            if (process != finished_below.end() ? id.number < process->second : is_abandoned(id, record))
+                batch.erase(cursor.key());
+        }
+        if (!batch.empty()) replica->commit_records(std::move(batch), epoch);
+    }
+}
+
+}  // namespace phantomdb::cluster

@@ -1,0 +1,241 @@
+/// @file Decides which statements take a short path, and checks what they have read.
+#pragma once
+
+#include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/cluster/groups/transaction.hpp>
+#include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/sql/dispatch/short_path.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/table/table_locks.hpp>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+namespace phantomdb::sql {
+namespace {
+
+/// Returns null for a plan without a scan.
+plan::plan_node const* only_scan(compiled_query const& query) {
+    auto const nodes = query.plan.view().nodes;
+    auto const scan = std::ranges::find(nodes, plan::operator_kind::table_scan, &plan::plan_node::kind);
+    return scan != nodes.end() ? &*scan : nullptr;
+}
+
+schema::object_id scanned_table(compiled_query const& query) {
+    plan::plan_node const* const scan = only_scan(query);
+    return scan != nullptr ? query.tables[query.bound.query.view().relations[scan->relation].table].layout->table->id
+                           : 0;
+}
+
+bool calls_function(compiled_query const& query, function_ref<bool(function_signature const&)> test) {
+    return std::ranges::any_of(query.bound.query.view().expressions, [&](query::expression const& part) {
+        return part.kind == query::expression_kind::call && test(signature_of(part.function));
+    });
+}
+
+/// Returns whether a second run could do something twice, or read outside the plan's one scan.
+bool has_other_effects(compiled_query const& query) {
+    return !query.bound.calls.empty() || query.has_triggers || query.bound.changes_descriptions ||
+           !query.bound.cacheable || !query.bound.document_requests.empty() ||
+           calls_function(query, [](function_signature const& function) {
+               constexpr std::array<std::string_view, 4> harmless{"nextval", "random", "gen_random_uuid",
+                                                                  "clock_timestamp"};
+               return function.changes() == volatility::volatile_ && std::ranges::count(harmless, function.name) == 0;
+           });
+}
+
+/// Returns whether the plan is one chain of operators over at most one scan, which runs once.
+bool has_one_scan(compiled_query const& query) {
+    plan::plan_view const chosen = query.plan.view();
+    std::size_t length = 0;
+    for (query::node next = query.plan.root; next != query::none; next = chosen.nodes[next].left) ++length;
+    auto const is_stored = [](exec::table_binding const& table) {
+        return table.layout != nullptr && !table.produce && !table.partitions && !table.layout->table->is_partitioned();
+    };
+    if (length != chosen.nodes.size() || query.tables.empty() || !std::ranges::all_of(query.tables, is_stored))
+        return false;
+    plan::plan_node const* const scan = only_scan(query);
+    return scan == nullptr ? !query.changed_tables.empty()
+                           : scan->any_of == query::none && scan->access <= plan::access::index_range;
+}
+
+/// Returns whether the statement writes a few rows, and finds them and all that it must check by whole keys.
+bool writes_by_key(compiled_query const& query) {
+    constexpr std::size_t most_rows = 4;
+    if (query.changed_tables.size() != 1) return false;
+    plan::plan_node const* const scan = only_scan(query);
+    if (scan != nullptr && scan->access != plan::access::primary_equal && scan->access != plan::access::index_equal)
+        return false;
+    query::query_view const view = query.bound.query.view();
+    auto const has_many_rows = [&](query::relation const& relation) {
+        return relation.kind == query::relation_kind::function_scan ||
+               (relation.kind == query::relation_kind::values &&
+                view.list(relation.expressions).size() > most_rows * relation.width);
+    };
+    auto const checks_by_scans = [](exec::table_binding const& table) {
+        return table.layout->table->feed.is_on() || std::ranges::any_of(table.layout->indexes, [](auto const& index) {
+                   return index.checked_apart || index.has_method();
+               });
+    };
+    return std::ranges::none_of(view.relations, has_many_rows) && std::ranges::none_of(query.tables, checks_by_scans);
+}
+
+/// Returns whether nothing else will be written before the transaction commits.
+bool commits_at_once(session_core const& session) {
+    return session.running.is_before_commit && session.block == block_state::implicit &&
+           session.transaction_mark.empty() && session.origin.id == 0 && session.notifications.mark() == 0 &&
+           session.temporary.schema_id() == 0;
+}
+
+}  // namespace
+
+short_path limit_short_path(compiled_query const& query, short_path most) {
+    if (query.short_path == 0) {
+        short_path best = short_path::none;
+        if (!has_other_effects(query) && has_one_scan(query))
+            best = writes_by_key(query) ? short_path::attempt : short_path::one_group;
+        query.short_path = static_cast<std::uint8_t>(best) + 1;
+    }
+    return std::min(most, static_cast<short_path>(query.short_path - 1));
+}
+
+short_path choose_short_path(session_core const& session, compiled_query const& query) {
+    constexpr std::uint64_t first_runs = 3;
+    bool const has_groups = session.shared.shard->router() != nullptr;
+    if (!has_groups && (!session.serves || session.shared.replica->takes_writes())) return short_path::none;
+    short_path const best = limit_short_path(query, short_path::attempt);
+    if (best == short_path::none || session.level != mvcc::isolation::read_committed || session.is_attached() ||
+        session.is_debugged || session.routines.innermost != nullptr || session.routines.fixed_view != nullptr ||
+        session.context().defined || session.shared.barriers.may_exist() || session.transaction()->has_collector() ||
+        (session.read_only && !query.bound.read_only))
+        return short_path::none;
+    // A node often lacks DDL that another has just committed. The second run would then leave a gap in a sequence.
+    if (query.uses <= first_runs &&
+        calls_function(query, [](auto const& function) { return function.name == "nextval"; }))
+        return short_path::none;
+
+    bool const is_alone =
+        !session.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
+    bool attempts = best == short_path::attempt && is_alone && commits_at_once(session) &&
+                    (has_groups || session.shared.replica->leader_takes_group_calls());
+    if (attempts && query.skipped_attempts > 0) {
+        --query.skipped_attempts;
+        attempts = false;
+    }
+    if (attempts) return short_path::attempt;
+    return has_groups ? short_path::one_group : short_path::none;
+}
+
+// ---- reads ----
+
+short_read::short_read(session_core& session, compiled_query const& query) : session_(session) {
+    exec::sql_transaction& transaction = *session.transaction();
+    cluster::distributed_transaction::of(transaction)->read_one_group(transaction, scanned_table(query), false);
+}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): Without memory for a snapshot, the session cannot go on.
+short_read::~short_read() {
+    env::memory_gauge::exemption const small;
+    cluster::distributed_transaction::of(*session_.transaction())->end_statement();
+    session_.transaction()->refresh_snapshot();
+}
+
+bool short_read::has_current_catalog() const {
+    cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(session_.transaction()->snapshot());
+    return (snapshot.is_bound() && snapshot.time() == 0) || snapshot.fix_time();
+}
+
+// ---- writes ----
+
+cluster::distributed_transaction* group_write::groups() const {
+    return cluster::distributed_transaction::of(*session_.transaction());
+}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): Without memory for a snapshot, the session cannot go on.
+void group_write::leave_path() noexcept {
+    if (!session_.transaction() || !session_.transaction()->is_active()) return;
+    env::memory_gauge::exemption const small;
+    if (groups() != nullptr) groups()->end_statement();
+    if (std::exchange(has_joined_, false)) session_.transaction()->join_groups(nullptr);
+    if (std::exchange(path_, short_path::none) != short_path::none) session_.transaction()->refresh_snapshot();
+}
+
+bool group_write::lock_tables(compiled_query const& query) {
+    exec::sql_transaction& transaction = *session_.transaction();
+    if (path_ == short_path::attempt) {
+        has_joined_ = groups() == nullptr;
+        if (has_joined_) transaction.join_groups(session_.shared.replicated->groups().join());
+        groups()->begin_attempt(transaction, exec::stored_catalog::change_key());
+    }
+    // A routine can set a savepoint before the first row lock, and a rollback to it would release the table locks.
+    if (groups() != nullptr) groups()->defer_table_locks(query.bound.calls.empty() && !query.has_triggers);
+    std::size_t const held = transaction.locks();
+    for (auto const* const tables : {&query.changed_tables, &query.locked_tables}) {
+        for (schema::object_id const table : *tables) {
+            session_.lock_for_writing(table);
+            transaction.lock(exec::table_lock_key(table),
+                             mvcc::lock_mode::key_share);  // An attempt may have given it up.
+        }
+    }
+    if (groups() != nullptr) groups()->defer_table_locks(false);
+
+    if (path_ == short_path::attempt) return false;
+    if (transaction.locks() != held && session_.level == mvcc::isolation::read_committed &&
+        session_.routines.fixed_view == nullptr) {
+        // The snapshot must not be older than a lock, or it would miss what the lock's previous holder has written.
+        std::uint64_t const version = session_.catalog().version();
+        auto const started = session_.running.time;
+        path_ = short_path::none;
+        session_.see_group(true);
+        session_.running.time = started;
+        if (session_.catalog().version() != version) return true;
+    }
+    if (path_ == short_path::none) return session_.catch_up_with_definitions(query.bound.tables);
+    groups()->read_one_group(transaction, scanned_table(query), true);
+    return false;
+}
+
+bool group_write::is_outdated(compiled_query const& query, exec::sql_transaction::savepoint_type mark,
+                              bool /*has_defined*/) {
+    exec::sql_transaction& transaction = *session_.transaction();
+    if (groups() == nullptr) return false;
+    if (path_ == short_path::attempt) {
+        // Sending rows can fail only if they must be converted.
+        bool const commits = transaction.has_writes() && !session_.context().checks->has_waiting() &&
+                             (!query.returns_rows() || session_.settings.show("client_encoding") == "UTF8");
+        session_.cancel.check();
+        cancellable const to_its_end(nullptr);
+        bool const has_committed = groups()->finish_attempt(transaction, commits);
+        if (query.failed_attempts > 0) --query.failed_attempts;
+        if (has_committed) return transaction.rollback_to(mark), false;
+    }
+    groups()->take_table_locks(transaction);
+    return path_ != short_path::none && !groups()->confirm_reads(transaction, transaction.has_writes());
+}
+
+bool group_write::is_outdated(error const& failure) {
+    std::string_view const kind = failure.code.view().substr(0, 2);
+    bool const depends_on_rows = kind == "21" || kind == "22" || kind == "23" || kind == "42" || kind == "44";
+    if (groups() == nullptr || !depends_on_rows || (path_ == short_path::none && kind != "23")) return false;
+    exec::sql_transaction& transaction = *session_.transaction();
+    try {
+        if (groups()->defers_locks()) groups()->finish_attempt(transaction, false);
+        groups()->take_table_locks(transaction);
+    } catch (mvcc::statement_restart const&) {
+        return true;
+    }
+    return !groups()->confirm_reads(transaction, false);
+}
+
+void group_write::restart(compiled_query const& query) {
+    constexpr std::uint8_t most_failures = 8;
+    if (path_ == short_path::attempt) {
+        query.failed_attempts = std::min<std::uint8_t>(query.failed_attempts + 1, most_failures);
+        query.skipped_attempts = static_cast<std::uint16_t>((1U << query.failed_attempts) - 2);
+    }
+    leave_path();
+    session_.see_group(true);
+}
+
+}  // namespace phantomdb::sql
