@@ -26,8 +26,8 @@ set(units_of_engine
 set(units_of_sql
     "exec               exec/compiler/* exec/spread/* table/*/*"
     "cluster            cluster/*"
-    "groups             cluster/groups/*"
     "replica_host       cluster/groups/group_role cluster/groups/replica_host"
+    "groups             cluster/groups/*"
     "vectors            exec/vector/*/*"
     "parallel           exec/parallel/*"
     "dispatch           sql/dispatch/*"

@@ -24,6 +24,7 @@
 #include <phantomdb/cluster/groups/node.ipp>
 #include <phantomdb/cluster/groups/oracle.ipp>
 #include <phantomdb/cluster/groups/replica.ipp>
+#include <phantomdb/cluster/groups/replica_host.ipp>
 #include <phantomdb/cluster/groups/replica_orders.ipp>
 #include <phantomdb/cluster/groups/snapshot.ipp>
 #include <phantomdb/cluster/groups/snapshot_bindings.ipp>

@@ -84,6 +84,12 @@ mvcc::shard_options shard_options_of(mvcc::store_tuning const& tuning, mvcc::bac
     return made;
 }
 
+void configure_spilling(configuration const& settings, mvcc::local_shard& shard) {
+    if (storage::spill_account* const account = shard.spill_account())
+        account->configure(settings.number("work_mem"), settings.number("phantomdb.operator_memory"),
+                           settings.number("temp_file_limit"), -1);
+}
+
 /// What the cache leaves is divided between data that can spill and everything else, such as plans and commits.
 void limit_memory(configuration const& settings, mvcc::local_shard& shard) {
     std::uint64_t const limit = memory_limit(settings);
@@ -91,15 +97,22 @@ void limit_memory(configuration const& settings, mvcc::local_shard& shard) {
     std::uint64_t const program_bytes =
         std::min(limit / 8, std::uint64_t{16} << 20);  // Code and stacks are resident too.
     storage::memory_budget::set_bytes((limit - tuning_of(settings).store.cache_bytes - program_bytes) / 4 * 3);
-    if (storage::spill_account* const account = shard.spill_account())
-        account->configure(settings.number("work_mem"), settings.number("phantomdb.operator_memory"),
-                           settings.number("temp_file_limit"), -1);
+    configure_spilling(settings, shard);
 }
 
 /// From whom a node can have everything, should it have lost it.
 bool has_others(cluster::cluster_options const& told) { return told.peers.size() > 1 || !told.join.empty(); }
 
 }  // namespace
+
+cluster::replica_host_settings replica_host_settings_of(instance::shared_state const& shared) {
+    cluster::replica_host_settings settings;
+    settings.tuning = tuning_of(shared.configuration);
+    settings.shard = shard_options_of(settings.tuning, {}, shared);
+    settings.read_timeout = std::chrono::milliseconds(shared.configuration.number("phantomdb.cluster_timeout"));
+    settings.configure_store = [&shared](mvcc::local_shard& store) { configure_spilling(shared.configuration, store); };
+    return settings;
+}
 
 instance::shared_state::shared_state(data_directory::engine& opened, std::string directory,
                                      instance_options const& options)
@@ -161,7 +174,7 @@ std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string
     cluster::replica_options made = *options.replica;
     made.directory = directory;
     made.on_event = [this, next = made.on_event](cluster::replica_event const& event) {
-        monitored->note(event);
+        if (event.group == cluster::root_group) monitored->note(event);
         if (next) next(event);
     };
     made.tick = std::chrono::milliseconds(
@@ -250,6 +263,7 @@ bool instance::shared_state::reload() {
     reloaded_at = monitor::moment_now();
     mvcc::try_tune(*shard, tuning_of(configuration));
     limit_memory(configuration, *shard);
+    if (replicated) replicated->configure_groups();
     if (sagas) sagas->configure();
     engine.packing.enable(configuration.value("phantomdb.index_packing") == "on");
     return true;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <phantomdb/cluster/call_host.hpp>
+#include <phantomdb/cluster/groups/replica_host.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
@@ -29,8 +30,12 @@
 #include <string_view>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace phantomdb::sql {
+
+/// Returns what the configuration says about the stores of the other Raft groups. It is defined in instance.ipp.
+cluster::replica_host_settings replica_host_settings_of(instance::shared_state const& shared);
 
 class replicated_instance final : public cluster::state_machine {
 public:
@@ -54,14 +59,29 @@ public:
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
     cluster::group_node& groups() { return calls_.groups(); }
     node_questions& questions() { return questions_; }
-    /// From now on transactions of other nodes are served, and shards are balanced.
+    /// Returns the state of this node's replicas of the groups other than the root.
+    std::vector<cluster::replica_report> group_statuses() const {
+        std::lock_guard const hold(host_mutex_);
+        return host_ ? host_->statuses() : std::vector<cluster::replica_report>();
+    }
+    /// Passes a new configuration on to the other groups.
+    void configure_groups() {
+        std::lock_guard const hold(host_mutex_);
+        if (host_) host_->configure(replica_host_settings_of(shared_));
+    }
+    /// From now on transactions of other nodes are served, the other groups run, and shards are balanced.
     void take_calls() {
         calls_.serve();
+        {
+            std::lock_guard const hold(host_mutex_);
+            host_.emplace(replica_, shard_, groups(), replica_host_settings_of(shared_));
+        }
         balancer_.emplace(shared_);
     }
     /// Nothing uses the shard from here once this returns.
     void stop() {
         replica_.stop();
+        if (host_) host_->stop();
         calls_.stop();
         balancer_.reset();
     }
@@ -172,6 +192,8 @@ private:
     node_questions questions_;
     exec::sequence_blocks sequence_blocks_;
     cluster::call_host calls_;
+    mutable std::mutex host_mutex_;  // A session may reload the configuration before `take_calls`.
+    std::optional<cluster::replica_host> host_;
     std::optional<balancer> balancer_;
     data_directory::engine* kept_ = nullptr;
     std::atomic<bool> ready_{false};
