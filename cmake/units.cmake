@@ -27,6 +27,7 @@ set(units_of_sql
     "exec               exec/compiler/* exec/spread/* table/*/*"
     "cluster            cluster/*"
     "replica_host       cluster/groups/group_role cluster/groups/replica_host"
+    "moves              cluster/groups/change_watch cluster/groups/map_change cluster/groups/move*"
     "groups             cluster/groups/*"
     "vectors            exec/vector/*/*"
     "parallel           exec/parallel/*"

@@ -126,6 +126,8 @@ void divided_commit::add_ownership() {
 }
 
 bool divided_commit::hands_over() const {
+    auto const changes_rules = [](auto const& entry) { return entry.second.batch.first_key() == rule_change_key(); };
+    if (before != after && std::ranges::any_of(parts, changes_rules)) return true;
     return before != after && std::ranges::any_of(replaced_shards(*before, *after), [&](group_shard const* shard) {
                return !after->shards_of(shard->family).empty();
            });

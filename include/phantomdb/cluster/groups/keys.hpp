@@ -9,6 +9,7 @@
 ///
 /// In every group:
 ///
+///     18 · 'k'                                →  the token of the mover that has claimed the group
 ///     18 · 'p' · u64 process · u64 number     →  `commit_record`, of a transaction in several groups
 ///     18 · 't'                                →  the time of this entry and of those that follow it
 ///     18 · 'v'                                →  the schema version, which rises with each DDL commit
@@ -51,6 +52,7 @@ enum class group_key_kind : char {
     bound = 'b',
     feed_order = 'f',
     group_list = 'g',
+    move_token = 'k',
     map = 'm',
     commit_record = 'p',
     time = 't',
@@ -85,6 +87,10 @@ inline std::string ownership_key(std::uint64_t shard) {
 inline std::string unplaced_lock_key(std::uint32_t object) {
     return group_key(group_key_kind::unplaced) + storage::object_prefix(object);
 }
+
+/// A hand-over erases this key in the groups that objects leave by a new rule. SERIALIZABLE validates it as a read,
+/// because no ownership row changes then.
+inline std::string rule_change_key() { return group_key(group_key_kind::unplaced); }
 
 /// A commit that has such a notice raises the schema version in every group. Object 0 stands for DDL on no table.
 inline std::string definition_notice(std::uint32_t object) {

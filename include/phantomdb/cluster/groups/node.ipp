@@ -4,6 +4,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/estimates.hpp>
+#include <phantomdb/cluster/groups/move_requests.hpp>
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
@@ -91,6 +92,9 @@ void group_node::add_handlers() {
         auto const request = unpack<mark_request>(body);
         if (replica.require_leader() < request.epoch) throw not_served_here();
         return pack(replica.history().find_mark(request.mark, request.position));
+    });
+    serve(changes, [this](group_replica& replica, body_type body, cancel_type cancel) {
+        return serve_move_request(*this, replica, unpack<move_request>(body), cancel);
     });
     serve(waits, [](group_replica& replica, body_type, cancel_type) { return pack(waits_in(replica)); });
 }

@@ -21,7 +21,9 @@
 
 namespace phantomdb::cluster {
 
+class change_watch;
 class group_node;
+struct load_meter;
 
 struct replica_parts {
     /// Its log is a `timed_log`. Snapshots keep it alive after the replica is detached.
@@ -67,6 +69,8 @@ public:
     mvcc::local_shard& shard() const { return *parts_.shard; }
     group_history& history() { return history_; }
     group_history const& history() const { return history_; }
+    change_watch& watch() const { return *watch_; }
+    load_meter& load() const { return *load_; }
     /// The root group keeps no history while it is the only group.
     bool has_history() const { return has_history_.load(); }
     /// Returns the term in which this replica leads, or 0.
@@ -118,6 +122,10 @@ private:
     replica_parts const parts_;
     leader_services* const services_;
     group_history history_;
+    std::unique_ptr<change_watch> const watch_;
+    std::unique_ptr<load_meter> const load_;
+    // These count the lock orders that give way in a deadlock.
+    std::atomic<std::uint64_t> yielding_orders_{0}, ended_yielding_orders_{0};
     std::atomic<bool> has_history_{false};
     std::atomic<raft::term_number> leading_term_{0};
     std::atomic<std::uint64_t> timed_epoch_{0};

@@ -1,6 +1,8 @@
 /// @file Follows the log of a `group_replica`, and serves its reads.
 #pragma once
 
+#include <phantomdb/cluster/groups/change_watch.hpp>
+#include <phantomdb/cluster/groups/load_meter.hpp>
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
@@ -16,7 +18,9 @@ group_replica::group_replica(group_node& node, group_id group, replica_parts par
       group_(group),
       parts_(std::move(parts)),
       services_(services),
-      history_(node.around(), group, node.time(), node.limits()) {
+      history_(node.around(), group, node.time(), node.limits()),
+      watch_(std::make_unique<change_watch>()),
+      load_(std::make_unique<load_meter>()) {
     if (group_ != root_group) {
         around_ = std::make_unique<surroundings>(node.around(), group, *this);
         participant_ = std::make_unique<participant<mvcc::local_shard>>(*around_, shard(), *this);
@@ -29,6 +33,9 @@ group_replica::~group_replica() = default;
 // ---- for the host ----
 
 void group_replica::applied(std::span<storage::logged_batch const> batches) {
+    for (storage::logged_batch const& batch : batches) {
+        if (batch.is_own) load_->count_commit(batch.bytes);
+    }
     if (!has_history()) {
         std::string const map_prefix = group_key(group_key_kind::map);
         auto const may_change_map = [&](storage::logged_batch const& batch) {
@@ -39,6 +46,7 @@ void group_replica::applied(std::span<storage::logged_batch const> batches) {
     }
     auto const map = group_ == root_group ? node_.map() : nullptr;
     auto const commits = history_.applied(batches, shard().stored());
+    watch_->applied(commits, history_.position());
     if (group_ != root_group) {
         for (mvcc::queued_commit const& commit : commits) node_.root().shard().changes().count(*commit.batch);
     } else if (node_.map() != map) {
@@ -50,6 +58,7 @@ void group_replica::installed() {
     storage::database_snapshot const stored = shard().stored();
     if (group_ == root_group && !has_history() && group_map::read(stored).empty()) return;
     history_.reset(stored);
+    watch_->end();
     shard().keep_commits_from(stored.lsn());
     has_history_ = true;
     if (group_ != root_group) return;
@@ -82,6 +91,7 @@ void group_replica::receive(raft::node_id from, call_message message) {
 }
 
 void group_replica::tick() {
+    watch_->expire(node_.around().now());
     if (participant_ != nullptr) participant_->tick();
 }
 
@@ -173,6 +183,12 @@ read_result group_replica::read(opened_moment const& opened, read_request const&
         return stored_number(snapshot, ownership_key(claim.number)) != claim.generation;
     });
     if (result.is_moved) return result;
+    if (opened.epoch != 0 && !request.claims.empty()) {
+        load_->reads.count([&](auto const& add) {
+            for (std::string const& key : request.keys) add(key);
+            if (request.range) add(request.range->first);
+        });
+    }
 
     std::vector<std::string_view> const keys(request.keys.begin(), request.keys.end());
     std::vector<std::optional<storage::stored_value>> values(keys.size());

@@ -69,7 +69,26 @@ void group_replica::require_time(std::uint64_t epoch) {
 // ---- locks ----
 
 lock_result group_replica::lock(group_caller const& caller, lock_order const& order) {
-    return take_locks(caller, order, !order.reads);
+    if (order.identity.gives_way) {
+        struct ending {
+            std::atomic<std::uint64_t>& count;
+            ~ending() { ++count; }
+        } const at_the_end{ended_yielding_orders_};
+        ++yielding_orders_;
+        return take_locks(caller, order, !order.reads);
+    }
+    for (;; node_.pause(record_poll)) {
+        std::uint64_t const ended = ended_yielding_orders_;
+        try {
+            return take_locks(caller, order, !order.reads);
+        } catch (error const& failure) {
+            if (failure.code != errc::deadlock_detected || yielding_orders_ == ended) throw;
+        }
+        // The lock table picks the request that closes a cycle, but one that gives way may have been in that cycle.
+        for (auto const& wait : shard().locks().waits()) {
+            if (wait.identity.gives_way) shard().locks().break_deadlock(wait.transaction, wait.since);
+        }
+    }
 }
 
 lock_result group_replica::take_locks(group_caller const& caller, lock_order const& order, bool may_wait) {

@@ -78,6 +78,8 @@ public:
 
     // ---- for moving shards ----
 
+    /// Makes this the victim of any deadlock that it waits in.
+    void give_way() { gives_way_ = true; }
     /// Locks a key in a group whatever the map says. The result has the key's newest value, except in the root group.
     lock_result lock_in(owner_type& owner, group_id group, mvcc::lock_request request, mvcc::lock_wait wait);
     /// Returns changes that `commit` applies in the group as they are, ahead of the transaction's own.
@@ -127,7 +129,7 @@ private:
     std::set<std::string, std::less<>> exclusive_tables_;  // Some may have been released.
     std::map<group_id, storage::write_batch> direct_writes_;
     std::optional<attempt> attempt_;
-    bool defers_tables_ = false, needs_all_definitions_ = false, leaves_catalog_ = false;
+    bool defers_tables_ = false, needs_all_definitions_ = false, leaves_catalog_ = false, gives_way_ = false;
 };
 
 }  // namespace phantomdb::cluster

@@ -109,6 +109,7 @@ void distributed_transaction::require_locks() const {
 lock_result distributed_transaction::order_locks(owner_type& owner, group_id group, lock_order& order) {
     constexpr int most_attempts = 3;
     order.identity.id = id_;
+    order.identity.gives_way |= gives_way_;
     order.timeout_ms = owner.options().lock_timeout.count;
     count_root_locks(owner);
     std::size_t const before = locks_in(owner, group);

@@ -117,6 +117,7 @@ std::map<group_id, commit_order> distributed_transaction::orders_of(owner_type& 
             commit_order& order = orders[group];
             order.reads = *reads;
             for (shard_claim const& claim : read.claims) order.reads->add_key(ownership_key(claim.number));
+            order.reads->stretch_to(order.reads->add_span(rule_change_key(), {}), rule_change_key() + '\0');
             order.position = read.position;
             order.seen_commits = read.late_commits;
         }
