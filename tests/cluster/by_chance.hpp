@@ -28,6 +28,7 @@ struct chance_options {
     std::uint64_t seed = 1;
     int faults = 8;
     bool has_shards = false;  ///< with two copies each; one is split or begins to move before each fault
+    int groups = 0;           ///< Unless it is 0, the tables are hashed over so many Raft groups.
     std::function<void(std::string const&)> on_fault = [](std::string const&) {};
 };
 
@@ -47,6 +48,7 @@ public:
     }
 
     chance_report run() {
+        if (options_.groups != 0) cluster_.use_groups(options_.groups);
         if (!cluster_.on_leader(register_recorder::schema).ok() || !cluster_.on_leader(list_recorder::schema).ok()) {
             report_.problems.push_back("the tables cannot be made");
             return report_;
@@ -56,6 +58,7 @@ public:
         recording<list_recorder> lists(clients_for<list_recorder>(11, std::size_t{4}, std::string("serializable")));
         for (int i = 0; i < options_.faults && report_.problems.empty(); ++i) {
             if (options_.has_shards) rearrange_shards();
+            if (options_.groups != 0) await_replicas();
             std::string const what = break_something();
             if (!registers.goes_on(60) || !lists.goes_on(20))
                 report_.problems.push_back("nothing goes on after: " + what);
@@ -109,6 +112,13 @@ private:
             made.emplace_back(client, std::move(servers), more...);
         }
         return made;
+    }
+
+    /// Waits until every Raft group has its replicas again, because the next fault may wipe one of them.
+    void await_replicas() {
+        std::string const are_whole = "select bool_and(state = 'ready') from phantom.groups";
+        if (!comes_true([&] { return cluster_.on_leader(are_whole).value() == "t"; }, std::chrono::seconds(90)))
+            report_.problems.emplace_back("the Raft groups do not get their replicas");
     }
 
     /// First waits until no shard depends on one node, which the next fault may wipe.

@@ -203,6 +203,15 @@ public:
         }
         return {};
     }
+    /// Returns once `count` Raft groups are ready, over which every new table is then hashed.
+    void use_groups(int count) {
+        std::string const number = std::to_string(count);
+        on_leader("select phantom.set_goal('groups', '" + number + "')");
+        std::string const are_ready =
+            "select count(*) = " + number + " from phantom.groups where raft_group > 0 and state = 'ready'";
+        if (!comes_true([&] { return on_leader(are_ready).value() == "t"; }, std::chrono::seconds(60)))
+            throw std::runtime_error("the Raft groups do not become ready");
+    }
 
 private:
     struct one_node {

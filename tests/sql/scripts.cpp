@@ -24,10 +24,10 @@ using namespace phantomdb::test;
 class stage {
 public:
     /// `observer` is a client of the server that keeps the locks.
-    stage(std::string connection, sql_client& observer) : connections_{std::move(connection)}, observer_(observer) {}
+    stage(std::string connection, sql_client& observer) : connections_{std::move(connection)}, observers_{&observer} {}
     /// Clients take these in turns.
-    stage(std::vector<std::string> connections, sql_client& observer)
-        : connections_(std::move(connections)), observer_(observer) {}
+    stage(std::vector<std::string> connections, std::vector<sql_client*> observers)
+        : connections_(std::move(connections)), observers_(std::move(observers)) {}
 
     /// Sends a statement that has to wait; false where it was answered at once.
     bool begin(script_statement const& statement) {
@@ -62,8 +62,11 @@ private:
             long unanswered = 0;
             for (auto const& [client, answer] : waiting_) unanswered += is_unanswered(answer);
             if (unanswered == 0) return true;
-            sql_result const blocked = observer_.query("select count(*) from pg_locks where not granted");
-            return blocked.ok() && std::stol(blocked.value()) >= unanswered;
+            for (sql_client* const observer : observers_) {
+                sql_result const blocked = observer->query("select count(*) from pg_locks where not granted");
+                unanswered -= blocked.ok() ? std::stol(blocked.value()) : 0;
+            }
+            return unanswered <= 0;
         };
         comes_true(all_are_blocked, std::chrono::seconds(3));
     }
@@ -80,7 +83,7 @@ private:
     static constexpr std::chrono::milliseconds pause{150};
 
     std::vector<std::string> connections_;
-    sql_client& observer_;
+    std::vector<sql_client*> observers_;
     std::map<std::string, std::unique_ptr<sql_client>> clients_;
     std::map<std::string, std::future<sql_result>> waiting_;  // before the clients they use
 };
@@ -188,6 +191,37 @@ std::vector<std::filesystem::path> chosen_scripts() {
     return files;
 }
 
+/// Unless `groups` is 0, every table is hashed over so many Raft groups.
+void run_on_cluster(private_postgres& oracle, int groups) {
+    // No election may end a script's transactions, however busy the machine is.
+    real_cluster nodes(3, {"--set", "max_prepared_transactions=4", "--set", "phantomdb.election_timeout=2000"});
+    if (groups != 0) nodes.use_groups(groups);
+    int const leader = nodes.leader();
+    sql_client first(nodes.connection(1)), second(nodes.connection(2)), third(nodes.connection(3)),
+        theirs(oracle.connection());
+    std::vector<sql_client*> const observers{&first, &second, &third};
+
+    for (auto const& file : chosen_scripts()) {
+        std::string const text = read_file(file), script = file.stem().string();
+        std::string const name = script + (groups != 0 ? "_groups" : "_cluster");
+        bool const is_about_leaders_work =
+            text.find("-- waits") != text.npos || script == "sequences" || script == "temporary_objects";
+        if (!is_about_leaders_work && std::getenv("PHANTOMDB_SCRIPTS") == nullptr) continue;
+        if (script == "activity_and_locks") continue;  // each node shows its own sessions
+        INFO(script);
+        REQUIRE(nodes.on_leader("create database " + name).ok());
+        REQUIRE(nodes.settled("select datname from pg_database where datname = '" + name + "'") == name);
+        REQUIRE(theirs.query("create database " + name).ok());
+        std::vector<std::string> connections;
+        for (int const after : {0, 1, 2}) {  // the leader last
+            int const node = (leader + after) % 3 + 1;
+            connections.push_back(nodes.connection(node) + " options='-c phantomdb.on_follower=serve' dbname=" + name);
+        }
+        stage here(connections, observers), there(oracle.connection(name), theirs);
+        run_script(read_script(text), here, there);
+    }
+}
+
 }  // namespace
 
 TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the tables") {
@@ -219,27 +253,11 @@ TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the 
 TEST_CASE("scripts: the same in a cluster, with each client on another node") {
     private_postgres* const oracle = private_postgres::shared();
     if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
-    // No election may end a script's transactions, however busy the machine is.
-    real_cluster nodes(3, {"--set", "max_prepared_transactions=4", "--set", "phantomdb.election_timeout=2000"});
-    int const leader = nodes.leader();
-    sql_client ours(nodes.connection(leader)), theirs(oracle->connection());
+    run_on_cluster(*oracle, 0);
+}
 
-    for (auto const& file : chosen_scripts()) {
-        std::string const text = read_file(file), script = file.stem().string(), name = script + "_cluster";
-        bool const is_about_leaders_work =
-            text.find("-- waits") != text.npos || script == "sequences" || script == "temporary_objects";
-        if (!is_about_leaders_work && std::getenv("PHANTOMDB_SCRIPTS") == nullptr) continue;
-        if (script == "activity_and_locks") continue;  // each node shows its own sessions
-        INFO(script);
-        REQUIRE(nodes.on_leader("create database " + name).ok());
-        REQUIRE(nodes.settled("select datname from pg_database where datname = '" + name + "'") == name);
-        REQUIRE(theirs.query("create database " + name).ok());
-        std::vector<std::string> connections;
-        for (int const after : {0, 1, 2}) {  // the leader last
-            int const node = (leader + after) % 3 + 1;
-            connections.push_back(nodes.connection(node) + " options='-c phantomdb.on_follower=serve' dbname=" + name);
-        }
-        stage here(connections, ours), there(oracle->connection(name), theirs);
-        run_script(read_script(text), here, there);
-    }
+TEST_CASE("scripts: the same with every table hashed over three Raft groups") {
+    private_postgres* const oracle = private_postgres::shared();
+    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    run_on_cluster(*oracle, 3);
 }

@@ -24,7 +24,7 @@ struct arguments {
     std::uint64_t statements = 300'000;
     int round = 400;
     int reduce_s = 60;
-    int jobs = 2;
+    int jobs = 2, groups = 0;
     std::uint64_t most = 20;
     bool quiet = false, alone = false;
     std::vector<std::string> kinds;  ///< empty for all
@@ -85,7 +85,8 @@ int compare_all(std::string const& program, arguments const& a) {
     // Each worker has a phantomd of its own: what sessions of other databases define is seen there.
     std::vector<std::unique_ptr<compare::started_servers>> servers;
     for (int i = 0; i < a.jobs; ++i)
-        servers.push_back(std::make_unique<compare::started_servers>(!a.alone && test::private_postgres::shared()));
+        servers.push_back(
+            std::make_unique<compare::started_servers>(!a.alone && test::private_postgres::shared(), a.groups));
     if (servers[0]->pair().reference.is_phantomd)
         std::printf("PostgreSQL 15 is not used: phantomd with other plans is the peer\n");
     progress all;
@@ -139,6 +140,8 @@ int main(int count, char* values[]) {
     app.add_option("--most", a.most, "differences after which to stop")->capture_default_str();
     app.add_option("--jobs", a.jobs, "rounds at a time")->capture_default_str()->check(CLI::Range(1, 16));
     app.add_option("--kinds", a.kinds, "only these kinds of statements, separated by commas")->delimiter(',');
+    app.add_option("--groups", a.groups, "use three nodes, and hash the tables over so many Raft groups")
+        ->check(CLI::Range(2, 16));
     app.add_flag("--alone", a.alone, "without PostgreSQL: the peer is phantomd without indexes");
     app.add_flag("--quiet", a.quiet, "no progress on stderr");
     try {

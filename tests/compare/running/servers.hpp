@@ -1,11 +1,13 @@
 /// @file Defines the servers that a comparison starts: phantomd, and PostgreSQL or, where it is not installed, phantomd again.
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "cluster/real_cluster.hpp"
 #include "compare/running/twin_databases.hpp"
 #include "support/phantomd.hpp"
 #include "support/postgres.hpp"
@@ -16,9 +18,15 @@ namespace phantomdb::compare {
 class started_servers {
 public:
     /// Without `with_postgres` the reference is phantomd with other plans: all tables are B+trees, and no index is there only for speed.
-    explicit started_servers(bool with_postgres = test::private_postgres::shared() != nullptr)
-        : phantomd_(std::make_unique<test::phantomd_server>(folder_ / "data", options)) {
-        pair_.subject = {connections_to(phantomd_), true, true};
+    /// Unless `groups` is 0, the subject is a cluster of three nodes whose tables are hashed over so many Raft groups.
+    explicit started_servers(bool with_postgres = test::private_postgres::shared() != nullptr, int groups = 0)
+        : groups_(groups) {
+        start_subject();
+        auto const to_cluster = [this](std::string const& database) {
+            return cluster_->connection(++connections_ % 3 + 1) +
+                   " sslmode=disable gssencmode=disable dbname=" + database;
+        };
+        pair_.subject = {groups != 0 ? to_cluster : connections_to(phantomd_), true, true};
         pair_.restart_subject = [this] { restart(); };
         if (with_postgres) {
             pair_.reference = {[](std::string const& database) {
@@ -50,12 +58,26 @@ private:
         };
     }
 
+    void start_subject() {
+        if (groups_ == 0) {
+            phantomd_ =
+                std::make_unique<test::phantomd_server>(folder_ / ("data" + std::to_string(restarts_)), options);
+            return;
+        }
+        cluster_ = std::make_unique<test::real_cluster>(3, test::steady_leader(options));
+        cluster_->use_groups(groups_);
+    }
     void restart() {
-        last_words_ = phantomd_->log();
+        last_words_ = cluster_ ? cluster_->log(1) + cluster_->log(2) + cluster_->log(3) : phantomd_->log();
         phantomd_.reset();
-        phantomd_ = std::make_unique<test::phantomd_server>(folder_ / ("data" + std::to_string(++restarts_)), options);
+        cluster_.reset();
+        ++restarts_;
+        start_subject();
     }
 
+    int const groups_;
+    std::atomic<int> connections_{0};
+    std::unique_ptr<test::real_cluster> cluster_;
     test::temporary_folder folder_;
     int restarts_ = 0;
     std::string last_words_;

@@ -7,7 +7,8 @@
 
 #include "cluster/by_chance.hpp"
 
-int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool has_shards, bool quiet) {
+int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool has_shards, int groups,
+                   bool quiet) {
     using clock = std::chrono::steady_clock;
     auto const begun = clock::now();
     std::size_t failures = 0, operations = 0, transactions = 0, undecided = 0;
@@ -23,6 +24,7 @@ int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool rel
         options.seed = seed;
         options.faults = faults;
         options.has_shards = has_shards;
+        options.groups = groups;
         options.on_fault = [&](std::string const& what) {
             if (quiet) return;
             std::fprintf(stderr, "%6.0f s  seed %llu: %s\n",

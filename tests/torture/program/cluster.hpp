@@ -5,4 +5,5 @@
 
 /// Breaks so many clusters in ways by chance, each from its seed. 0 nothing wrong, 1 failures.
 /// With `relayed`, nodes are on loopback even where each could have a network namespace of its own.
-int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool has_shards, bool quiet);
+int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool relayed, bool has_shards, int groups,
+                   bool quiet);

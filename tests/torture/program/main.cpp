@@ -37,6 +37,7 @@ struct arguments {
     int kills = 0;
     int clusters = 0, nodes = 3, faults = 8;
     bool relays = false, shards = false;
+    int groups = 0;
     std::uint64_t operations = 0;
     bool list = false;
     bool quiet = false;
@@ -149,6 +150,7 @@ int main(int count, char* values[]) {
     app.add_flag("--relays", a.relays,
                  "nodes on loopback with relays between them, even where each could have a network namespace")
         ->needs(clusters);
+    app.add_option("--groups", a.groups, "hash the tables over so many Raft groups")->check(CLI::Range(2, 16));
     app.add_flag("--shards", a.shards, "rows in shards, which are split, moved and drained among the faults")
         ->needs(clusters);
     auto* laws = app.add_option("--laws", a.operations,
@@ -170,7 +172,7 @@ int main(int count, char* values[]) {
     try {
         if (a.kills != 0) return kill_under_pgbench(a.kills, static_cast<unsigned>(a.options.seed), a.quiet);
         if (a.clusters != 0)
-            return break_clusters(a.clusters, a.nodes, a.faults, a.options.seed, a.relays, a.shards, a.quiet);
+            return break_clusters(a.clusters, a.nodes, a.faults, a.options.seed, a.relays, a.shards, a.groups, a.quiet);
         if (a.operations != 0) return walk_beside_a_map(a.store, a.options.seed, a.operations, a.quiet);
         return torture_all(values[0], a);
     } catch (std::exception const& e) {

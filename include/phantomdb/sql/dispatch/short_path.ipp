@@ -119,6 +119,10 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
         !session.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
     bool attempts = best == short_path::attempt && is_alone && commits_at_once(session) &&
                     (has_groups || session.shared.replica->leader_takes_group_calls());
+    if (attempts && !has_groups) {  // Row numbers then come from the leader's counters, which an attempt cannot use.
+        attempts = std::ranges::all_of(query.tables,
+                                       [](auto const& table) { return table.layout->table->primary_key() != nullptr; });
+    }
     if (attempts && query.skipped_attempts > 0) {
         --query.skipped_attempts;
         attempts = false;

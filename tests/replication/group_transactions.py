@@ -1,0 +1,174 @@
+#!/usr/bin/env python3
+"""Transactions, snapshots and DDL over several Raft groups, on real servers."""
+
+import re
+import subprocess
+import threading
+import time
+
+import stage
+from stage import Client, psql, servers
+
+ACCOUNTS = 60
+TRANSFER = f"""\\set a random(1, {ACCOUNTS})
+\\set b random(1, {ACCOUNTS})
+begin;
+update accounts set balance = balance + case when :a < :b then -1 else 1 end where id = least(:a::int, :b::int);
+update accounts set balance = balance + case when :a < :b then 1 else -1 end where id = greatest(:a::int, :b::int);
+insert into done (amount) values (1);
+commit;
+"""
+
+
+class Groups(stage.Stage):
+    def start_groups(self, *options):
+        self.nodes = servers.cluster(stage.PHANTOMD, self.folder, *(options or servers.STEADY))
+        self.sql(self.leader_of(self.nodes), "select phantom.set_goal('groups', '3')")
+        self.await_groups()
+        self.sql(
+            self.nodes[0],
+            f"""create table accounts (id int primary key, balance int not null, owner text unique);
+                insert into accounts select i, 100, 'o' || i from generate_series(1, {ACCOUNTS}) i;
+                create table done (amount int)""",
+        )
+
+    def await_groups(self):
+        self.eventually(self.nodes[0], "select count(*) from phantom.groups where raft_group > 0 and state = 'ready'", ["3"])
+
+    def keys_of_groups(self):
+        """Returns one account of each group."""
+        query = "select min(id) from accounts join phantom.shards on shard = phantom.shard_of('accounts', id) group by raft_group order by 1"
+        keys = self.sql(self.nodes[0], query)
+        self.assertEqual(len(keys), 3)
+        return keys
+
+    def pgbench(self, node, script, *options):
+        address = f"postgresql://postgres@127.0.0.1:{node.port}/postgres"
+        return subprocess.run(["pgbench", "-n", *options, "-f", "-", address], input=script, capture_output=True, text=True, check=False)
+
+    def test_locks_snapshots_and_ddl_span_groups(self):
+        self.start_groups()
+        a, b, c = self.keys_of_groups()
+        with Client(self.nodes[0]) as first, Client(self.nodes[1]) as second, Client(self.nodes[2]) as third:
+            with self.subTest("ordered scans merge the groups"):
+                self.assertEqual(second("select id from accounts order by id desc limit 3 offset 1"), ["59", "58", "57"])
+                self.assertEqual(second("select string_agg(id::text, ',') from accounts where id between 8 and 12"), ["8,9,10,11,12"])
+
+            with self.subTest("a snapshot keeps its time in a group that it reads later"):
+                self.assertEqual(first(f"begin isolation level repeatable read; select balance from accounts where id = {a}"), ["100"])
+                self.assertEqual(second(f"update accounts set balance = balance + 1 where id in ({a}, {b}, {c})"), [])
+                time.sleep(3)  # By now, replicas keep only the states that were reported to them.
+                self.assertEqual(first("select sum(balance) from accounts"), [str(100 * ACCOUNTS)])
+                self.assertEqual(first(f"update accounts set balance = 0 where id = {c}"), ["40001"])
+                first("rollback")
+
+            with self.subTest("write skew between groups is refused"):
+                for client in (first, second):
+                    client(f"begin isolation level serializable; select sum(balance) from accounts where id in ({a}, {b})")
+                self.assertEqual(first(f"update accounts set balance = 100 where id = {a}"), [])
+                self.assertEqual(second(f"update accounts set balance = 100 where id = {b}"), [])
+                self.assertEqual(first("commit") + second("commit"), ["40001"])
+
+            with self.subTest("a deadlock through three groups has one victim"):
+                clients = (first, second, third)
+                for client, key in zip(clients, (a, b, c), strict=True):
+                    client(f"begin; select from accounts where id = {key} for update")
+                for client, key in zip(clients, (b, c, a), strict=True):
+                    client.send(f"update accounts set balance = balance where id = {key}; rollback")
+                self.assertEqual([line for client in clients for line in client.receive()], ["40P01"])
+
+            with self.subTest("every node sees DDL at once"):
+                for number in range(20):
+                    read = f"select * from accounts where id = {a}"
+                    columns = second(read)[0].count("|")
+                    self.assertEqual(first(f"alter table accounts add column c{number} int"), [])
+                    self.assertEqual(second(read)[0].count("|"), columns + 1)
+
+            with self.subTest("DDL and its rows roll back in all groups"):
+                self.assertEqual(first("begin; truncate accounts; create table t as select generate_series(1, 50) i; rollback"), [])
+                self.assertEqual(third("select count(*), to_regclass('t') from accounts"), [f"{ACCOUNTS}|"])
+
+            with self.subTest("a statement sees what the holder of a table lock has written"):
+                first("begin; lock table accounts in exclusive mode; insert into accounts values (1000, 0)")
+                second.send("update accounts set balance = 7 where id = 1000 returning balance")
+                time.sleep(0.3)
+                first("commit")
+                self.assertEqual(second.receive(), ["7"])
+
+    def test_transfers_stay_whole_while_nodes_are_killed(self):
+        self.start_groups("--set", "phantomdb.election_timeout=700")
+        sums, acknowledged, stop = set(), [], threading.Event()
+
+        def transfer(node):
+            while not stop.is_set():
+                report = self.pgbench(node, TRANSFER, "-c", "2", "-T", "1").stdout
+                acknowledged.extend(int(count) for count in re.findall(r"actually processed: (\d+)", report))
+                time.sleep(0.05)
+
+        def add_up():
+            while not stop.is_set():
+                for node in self.nodes:
+                    sums.update(psql(node, "select sum(balance) from accounts").stdout.split())
+
+        threads = [threading.Thread(target=transfer, args=(node,)) for node in self.nodes] + [threading.Thread(target=add_up)]
+        for thread in threads:
+            thread.start()
+        try:
+            for node in self.nodes:
+                time.sleep(1)
+                stage.crash(node)
+                self.await_groups()
+        finally:
+            stop.set()
+            for thread in threads:
+                thread.join()
+        self.assertEqual(sums, {str(100 * ACCOUNTS)})
+        self.assertGreater(sum(acknowledged), 20)
+        # Nothing stays locked or undecided.
+        self.eventually(self.nodes[1], "with t as (update accounts set balance = balance returning *) select sum(balance) from t", sorted(sums))
+        self.assertGreaterEqual(int(self.sql(self.nodes[2], "select count(*) from done")[0]), sum(acknowledged))
+
+    def test_writes_by_key_lose_nothing_and_stay_out_of_the_root(self):
+        self.start_groups()
+        script = "\\set id random(1, 4)\nupdate accounts set balance = balance + 1 where id = :id;\n"
+        position = "select position from phantom.cluster where self"
+        before = int(self.sql(self.nodes[0], position)[0])
+        runs = []
+        threads = [
+            threading.Thread(target=lambda node=node, mode=mode: runs.append(self.pgbench(node, script, "-M", mode, "-c", "2", "-t", "200")))
+            for node, mode in zip(self.nodes, ("simple", "extended", "prepared"), strict=True)
+        ]
+        start = time.monotonic()
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join()
+        seconds = time.monotonic() - start
+        self.assertEqual([run.returncode for run in runs], [0, 0, 0], runs)
+        # The oracle moves its bound about once a second, and records of earlier commits are deleted.
+        self.assertLess(int(self.sql(self.nodes[0], position)[0]) - before, 10 + 2 * seconds)
+        self.assertEqual(self.sql(self.nodes[1], "select sum(balance) from accounts"), [str(100 * ACCOUNTS + 1200)])
+
+    def test_a_follower_of_one_group_checks_its_unlocked_reads(self):
+        nodes = servers.cluster(stage.PHANTOMD, self.folder, *servers.STEADY, "--set", "phantomdb.on_follower=serve")
+        leader = self.nodes_by_role(nodes)[0]
+        follower = self.nodes_by_role(nodes)[1]
+        self.sql(leader, "create table t (id int primary key, n int check (n < 1000)); insert into t values (1, 0)")
+        with Client(leader) as ahead, Client(follower) as behind:
+            # The follower hears of each commit a moment after the client does, so its first run reads the row before.
+            for number in range(1, 100):
+                ahead("update t set n = n + 1 where id = 1")
+                self.assertEqual(behind("update t set n = n + 1 where id = 1 returning n"), [str(2 * number)])
+                ahead(f"insert into t values ({-number}, 0)")
+                self.assertEqual(behind(f"insert into t values ({-number}, 0)"), ["23505"])
+                ahead(f"delete from t where id = {-number}")
+                self.assertEqual(behind(f"insert into t values ({-number}, 1)"), [])
+
+    def nodes_by_role(self, nodes):
+        """Returns the leader first."""
+        leader = self.leader_of(nodes)
+        return sorted(nodes, key=lambda node: node is not leader)
+
+
+if __name__ == "__main__":
+    stage.main()
