@@ -18,6 +18,7 @@
 #include <phantomdb/cluster/groups/change_watch.ipp>
 #include <phantomdb/cluster/groups/deadlocks.ipp>
 #include <phantomdb/cluster/groups/divided_commit.ipp>
+#include <phantomdb/cluster/groups/group_plan.ipp>
 #include <phantomdb/cluster/groups/group_role.ipp>
 #include <phantomdb/cluster/groups/history.ipp>
 #include <phantomdb/cluster/groups/map.ipp>
@@ -436,7 +437,11 @@
 #include <phantomdb/sql/shards/balancer.ipp>
 #include <phantomdb/sql/shards/cluster_goals.ipp>
 #include <phantomdb/sql/shards/commands.ipp>
+#include <phantomdb/sql/shards/group_places.ipp>
+#include <phantomdb/sql/shards/group_requests.ipp>
+#include <phantomdb/sql/shards/group_steward.ipp>
 #include <phantomdb/sql/shards/node_questions.ipp>
+#include <phantomdb/sql/shards/object_rules.ipp>
 #include <phantomdb/sql/shards/table_places.ipp>
 #include <phantomdb/sql/spread/holder.ipp>
 #include <phantomdb/sql/statistics/assumed_prefix.ipp>

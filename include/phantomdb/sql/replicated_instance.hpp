@@ -13,6 +13,7 @@
 #include <phantomdb/sql/leader_duties.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
+#include <phantomdb/sql/shards/group_requests.hpp>
 #include <phantomdb/sql/shards/node_questions.hpp>
 #include <phantomdb/sql/spread/holder.hpp>
 #include <phantomdb/table/sequence_blocks.hpp>
@@ -59,6 +60,7 @@ public:
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
     cluster::group_node& groups() { return calls_.groups(); }
     node_questions& questions() { return questions_; }
+    group_requests& group_wishes_heard() { return group_requests_; }
     /// Returns the state of this node's replicas of the groups other than the root.
     std::vector<cluster::replica_report> group_statuses() const {
         std::lock_guard const hold(host_mutex_);
@@ -182,6 +184,7 @@ private:
                                 mvcc::interrupt const& cancel) {
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
         if (node_questions::recognizes(question)) return questions_.answer(question, cancel);
+        if (group_requests::recognizes(question)) return group_requests_.answer(question, group_statuses());
         return answer_fragment(shard_, question, view, cancel);
     }
 
@@ -190,6 +193,7 @@ private:
     cluster::replica& replica_;
     leader_duties duties_;
     node_questions questions_;
+    group_requests group_requests_;
     exec::sequence_blocks sequence_blocks_;
     cluster::call_host calls_;
     mutable std::mutex host_mutex_;  // A session may reload the configuration before `take_calls`.

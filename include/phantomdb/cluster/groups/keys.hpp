@@ -6,6 +6,7 @@
 ///     18 · 'm' · 'g' · u32 group              →  `group_record`
 ///     18 · 'm' · 'o' · u32 object             →  `object_rule`
 ///     18 · 'm' · 's' · u64 shard              →  `group_shard`
+///     18 · 'n' · 'g' or 's'                   →  the last number that was given to a group, or to a shard
 ///
 /// In every group:
 ///
@@ -54,6 +55,7 @@ enum class group_key_kind : char {
     group_list = 'g',
     move_token = 'k',
     map = 'm',
+    last_number = 'n',
     commit_record = 'p',
     time = 't',
     unplaced = 'u',

@@ -32,11 +32,14 @@ struct group_record {
     raft::node_id leader = raft::nobody;  ///< This voter should be the leader.
     std::uint32_t last_replica = 0;       ///< It counts the Raft IDs that were given out.
     bool is_ready = false;                ///< It has the schema version, so it takes part in DDL and may own shards.
+    bool is_surplus = false;  ///< It gets no new shards, and is removed once its shards have been moved away.
+    std::string
+        region{};  ///< Unless it is empty, the group is for the shards of this region, and its replicas are there.
 
     friend bool operator==(group_record const&, group_record const&) = default;
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & replicas & founders & voters & leader & last_replica & is_ready;
+        archive & replicas & founders & voters & leader & last_replica & is_ready & is_surplus & region;
     }
 };
 

@@ -119,4 +119,15 @@ std::optional<snapshot_needs> snapshot_reports::merge(node_needs report) {
     return all;
 }
 
+bool snapshot_reports::may_read(group_id group, group_time time) {
+    std::uint64_t const epoch = node_.root().shard().epoch();
+    std::lock_guard const hold(mutex_);
+    if (epoch != epoch_ || node_.around().now() - leads_since_ < 2 * node_.limits().request_silence) return true;
+    return std::ranges::any_of(heard_, [&](auto const& heard) {
+        snapshot_needs const& needs = heard.second.second;
+        return needs.floor < time || (!needs.times.empty() && *needs.times.begin() < time) ||
+               std::ranges::any_of(needs.positions, [&](auto const& position) { return position.first == group; });
+    });
+}
+
 }  // namespace phantomdb::cluster

@@ -9,6 +9,7 @@
 /// 4. The entries of a large B-tree or hash index are sorted first, so each page is written once and is full.
 #pragma once
 
+#include <phantomdb/cluster/groups/map.hpp>
 #include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
@@ -64,6 +65,9 @@ public:
         session.unfinished.push_back(object);
         session.transaction()->lock(exec::unfinished_index_key(object));
         session.transaction()->erase(exec::unfinished_index_key(object));
+        // The entries go to the root group, because no other transaction knows a rule that is not committed.
+        if (std::string const rule = cluster::object_rule_key(object); session.transaction()->has_written(rule))
+            session.transaction()->erase(rule);
         begin_part();
         part_->put(exec::unfinished_index_key(object), {});
         // Nodes keep or drop the entries as they are committed, so the map has to say now where they belong.

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+#include <phantomdb/sql/shards/group_places.hpp>
 #include <phantomdb/table/constraints/exclusion.hpp>
 #include <phantomdb/table/lock_batches.hpp>
 
@@ -359,6 +360,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     session.edit().put(std::move(renewed));
     bind_indexes(session, after.id);
     session.finish_edit();
+    renew_group_rules(session.shared, *session.transaction(), session.catalog(), *session.catalog().table(after.id));
     // Whether values still have what they refer to is looked at by who has changed them: old rows may break what is NOT VALID.
     auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));
     described->foreign_keys.clear();

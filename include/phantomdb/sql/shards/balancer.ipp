@@ -5,9 +5,11 @@
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/shards/families.hpp>
+#include <phantomdb/sql/shards/group_steward.hpp>
 
 #include <algorithm>
 #include <chrono>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <set>
@@ -23,10 +25,33 @@ class balancing_term {
 public:
     explicit balancing_term(instance::shared_state& shared)
         : shared_(shared),
-          steward_(std::chrono::milliseconds(shared.configuration.number("phantomdb.election_timeout"))) {}
+          steward_(std::chrono::milliseconds(shared.configuration.number("phantomdb.election_timeout"))),
+          groups_(shared) {}
 
     /// Returns true while the map changes.
     bool round() {
+        // One of the two may fail for long, because a node or a group is down, and must not hold up the other.
+        std::exception_ptr failure;
+        bool is_busy = false;
+        for (auto const part : {&balancing_term::balance_groups, &balancing_term::balance_copies}) {
+            try {
+                is_busy = (this->*part)() || is_busy;
+            } catch (std::exception const&) {
+                failure = std::current_exception();
+            }
+        }
+        if (failure) std::rethrow_exception(failure);
+        return is_busy;
+    }
+
+private:
+    bool balance_groups() {
+        cluster::group_picture const root = shared_.replica->status().picture;
+        return root.leader == shared_.replica->id() && groups_.round(root);
+    }
+
+    /// Places the copies of the root group's own rows.
+    bool balance_copies() {
         auto& shards = shared_.replicated->shards();
         auto const map = shards.map();
         cluster::replica_status const status = shared_.replica->status();  // after the map: see `picture_nodes`
@@ -46,7 +71,6 @@ public:
         return true;
     }
 
-private:
     /// The log is in memory, too, so it cannot wait for a node for ever. Returns the nodes that are to leave the map for that reason.
     /// If it grows on, one of them has the only copy of a shard, and rows are refused.
     std::set<raft::node_id> limit_log(cluster::replica_status const& status, std::chrono::milliseconds now) {
@@ -77,6 +101,7 @@ private:
 
     instance::shared_state& shared_;
     cluster::shard_steward steward_;
+    group_steward groups_;
     cluster::table_wishes wishes_;
     raft::log_index due_ = 0, next_due_ = 0;  // what this node had applied at the last two marks
     std::chrono::milliseconds marked_at_{};

@@ -1,10 +1,11 @@
 /// @file Defines how the goals of a cluster are stored and changed. Private to the library.
 ///
-/// They are one record of the store, so a change commits with its transaction, and reaches other nodes, images and restarts as rows do.
+/// They are records of the store, so a change commits with its transaction, and reaches other nodes, images and restarts as rows do.
 #pragma once
 
 #include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 
 #include <optional>
@@ -15,16 +16,49 @@ namespace phantomdb::sql {
 
 class session_core;
 
-inline std::string goals_key() {
+inline std::string cluster_record_key(std::string_view name) {
     std::string key;
     schema::append_id(key, schema::cluster_goals_id);
-    return key + "goals";
+    return key.append(name);
+}
+inline std::string goals_key() { return cluster_record_key("goals"); }
+
+// Releases that do not know the following records never look at their keys.
+
+inline std::string groups_goal_key() { return cluster_record_key("groups"); }
+inline constexpr std::uint32_t automatic_groups = 0;
+
+/// A cluster has this record unless an older release founded it.
+struct founding_record {
+    raft::node_id first_node = raft::nobody;  ///< It is the single server that brought its database, if one did.
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & first_node;
+    }
+};
+inline std::string founding_key() { return cluster_record_key("founding"); }
+
+/// Returns `raft::nobody` for a cluster that began with empty directories.
+template <class View>
+raft::node_id read_first_node(View const& view) {
+    auto const record = view.get(founding_key());
+    return record ? codec::unpack<founding_record>(*record).first_node : raft::nobody;
+}
+
+/// Changes the defaults of a node's settings to those that its cluster was founded with.
+template <class View>
+void adopt_cluster_defaults(configuration& settings, View const& view) {
+    if (view.get(founding_key())) settings.set_default("phantomdb.on_follower", "serve");
 }
 
 template <class View>
 cluster::placement_goals read_goals(View const& view) {
     auto const record = view.get(goals_key());
-    return record ? codec::unpack<cluster::placement_goals>(*record) : cluster::placement_goals{};
+    auto goals = record ? codec::unpack<cluster::placement_goals>(*record) : cluster::placement_goals{};
+    if (auto const groups = view.get(groups_goal_key())) goals.groups = codec::unpack<std::uint32_t>(*groups);
+    goals.avoids_two_voters = read_first_node(view) != raft::nobody;
+    return goals;
 }
 
 // For a superuser's session on a node. 25006 where it cannot write, 55000 while a member is of a version without goals.

@@ -73,7 +73,11 @@ public:
             .with_hint("select * from phantom.cluster shows who is in it.");
     }
 
-    void write() const { session_.transaction()->put(goals_key(), codec::pack(goals)); }
+    void write() const {
+        session_.transaction()->put(goals_key(), codec::pack(goals));
+        if (goals.groups) session_.transaction()->put(groups_goal_key(), codec::pack(*goals.groups));
+        else session_.transaction()->erase(groups_goal_key());
+    }
 
     /// Of the goal `only`, or of all that are stated.
     void warn_of_unmet_goals(std::string_view only = {}) const {
@@ -120,12 +124,13 @@ std::int64_t read_replace_after_ms(std::string_view value) {
     return 1000 * (is_rounded_to_never ? 1 : seconds);
 }
 
-std::uint32_t read_copies(std::string_view value) {
-    if (value == "all") return 0;
-    std::uint32_t copies = 0;
-    auto const [end, problem] = std::from_chars(value.data(), value.data() + value.size(), copies);
-    if (problem == std::errc() && end == value.data() + value.size() && copies > 0) return copies;
-    throw wrong_goal_value("copies", value, "Give a number from 1 up, or all.");
+/// Returns 0 for `word`.
+std::uint32_t read_goal_count(std::string_view name, std::string_view value, std::string_view word) {
+    if (value == word) return 0;
+    std::uint32_t count = 0;
+    auto const [end, problem] = std::from_chars(value.data(), value.data() + value.size(), count);
+    if (problem == std::errc() && end == value.data() + value.size() && count > 0) return count;
+    throw wrong_goal_value(name, value, "Give a number from 1 up, or " + std::string(word) + '.');
 }
 
 std::uint64_t read_shard_bytes(std::string_view value) {
@@ -149,12 +154,15 @@ void set_goal(session_core& session, std::string_view name, std::optional<std::s
     } else if (name == "replace_after") {
         change.goals.replace_after_ms = value ? std::optional(read_replace_after_ms(*value)) : std::nullopt;
     } else if (name == "copies") {
-        if (value || change.goals.copies) change.goals.copies = value ? read_copies(*value) : 0;  // shards stay on
+        // Shards stay on.
+        if (value || change.goals.copies) change.goals.copies = value ? read_goal_count(name, *value, "all") : 0;
+    } else if (name == "groups") {
+        change.goals.groups = value ? std::optional(read_goal_count(name, *value, "auto")) : std::nullopt;
     } else if (name == "shard_size") {
         change.goals.shard_bytes = value ? std::optional(read_shard_bytes(*value)) : std::nullopt;
     } else {
         throw error(errc::undefined_object, "there is no goal \"" + std::string(name) + '"')
-            .with_hint("The goals are home_region, survive, replace_after, copies and shard_size.");
+            .with_hint("The goals are home_region, survive, replace_after, copies, shard_size and groups.");
     }
     change.require_upgraded_members();
     change.write();

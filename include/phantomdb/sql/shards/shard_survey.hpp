@@ -20,6 +20,13 @@
 
 namespace phantomdb::sql {
 
+/// Returns an array of the numbers of these nodes.
+inline std::string node_numbers(std::set<raft::node_id> const& nodes) {
+    std::multiset<raft::node_id> numbers;
+    for (raft::node_id const id : nodes) numbers.insert(cluster::number_of(id));
+    return make_array(array_of(type_id::int8), numbers);
+}
+
 /// On a node. Shows the newest map and goals, with the transaction's own changes.
 class shard_survey {
 public:
@@ -88,11 +95,6 @@ public:
 
 private:
     static nullable_datum number(std::uint64_t value) { return datum{static_cast<std::int64_t>(value)}; }
-    static std::string node_numbers(std::set<raft::node_id> const& nodes) {
-        std::multiset<raft::node_id> numbers;
-        for (raft::node_id const id : nodes) numbers.insert(cluster::number_of(id));
-        return make_array(array_of(type_id::int8), numbers);
-    }
 
     /// Of spans of one shard. Nothing where they cannot be read now: these tables are needed most when nodes are down.
     std::optional<cluster::shard_size> measure(std::vector<cluster::map_span const*> const& spans) const {

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/shards/families.hpp>
+#include <phantomdb/sql/shards/group_places.hpp>
 #include <phantomdb/sql/shards/schema_changes.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
 
@@ -143,6 +144,7 @@ void update_shard_map(instance::shared_state& node, exec::sql_transaction& trans
                       schema::catalog const& committed, schema::catalog const& before, schema::catalog const& after,
                       schema::changed_objects const& changes) {
     add_definition_notices(transaction, before, after, changes);
+    update_group_map(node, transaction, before, after, changes);
     bool const has_shards = !node.replicated->shards().map()->empty();
     // The transaction may have placed the parent itself.
     auto const root_of = [&](schema::object_id object) {

@@ -1,6 +1,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
+#include <phantomdb/sql/shards/group_survey.hpp>
 #include <phantomdb/sql/shards/shard_survey.hpp>
 
 namespace phantomdb::sql {
@@ -47,6 +48,40 @@ void fill_shards(system_rows& rows) {
 
 void fill_shard_spans(system_rows& rows) {
     if (rows.session.shared.replica != nullptr) shard_survey(rows).add_spans();
+}
+
+void fill_raft_groups(system_rows& rows) {
+    instance::shared_state& node = rows.session.shared;
+    if (node.replica == nullptr) return;
+    auto const number = [](std::uint64_t value) { return nullable_datum(datum{static_cast<std::int64_t>(value)}); };
+    auto const node_number = [&](raft::node_id id) {
+        return id != raft::nobody ? number(cluster::number_of(id)) : nullable_datum();
+    };
+    cluster::replica_status const status = node.replica->status();
+    group_survey const survey(node);
+    std::map<cluster::group_id, std::int64_t> shards;
+    for (cluster::group_shard const& shard : survey.map->shards()) ++shards[shard.group];
+
+    std::set<raft::node_id> members, voters;
+    for (cluster::member_picture const& member : status.picture.members) {
+        members.insert(member.node);
+        if (member.is_voter) voters.insert(member.node);
+    }
+    rows.add(cluster::root_group, node_number(status.leader), node_numbers(members), node_numbers(voters), "root",
+             shards[cluster::root_group], nullptr, nullptr, status.term, nullptr, nullptr);
+    for (auto const& [group, record] : survey.map->groups()) {
+        cluster::group_facts const& facts = survey.facts.at(group);
+        cluster::replica_report const* const report = leader_report(survey.reports, group);
+        std::set<raft::node_id> nodes;
+        for (auto const& [id, host] : record.replicas) nodes.insert(host);
+        rows.add(group, node_number(facts.has_leader ? node.replicated->groups().leader_of(group) : raft::nobody),
+                 node_numbers(nodes), node_numbers(cluster::holding_nodes(record, facts)),
+                 cluster::name_of(cluster::health_of(status.picture, record, facts)), shards[group],
+                 report != nullptr ? number(report->store_bytes) : nullable_datum(),
+                 report != nullptr ? number(report->commits) : nullable_datum(),
+                 report != nullptr ? number(report->term) : nullable_datum(), node_number(record.leader),
+                 null_if_empty(record.region));
+    }
 }
 
 }  // namespace

@@ -1,0 +1,48 @@
+/// @file Defines the states that `phantom.groups` shows for Raft groups.
+#pragma once
+
+#include <phantomdb/cluster/groups/group_plan.hpp>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace phantomdb::cluster {
+
+/// They are ordered from best to worst.
+enum class group_health : std::uint8_t { ready, surplus, copying, draining, lacks_copies, starting, unreachable };
+
+inline std::string_view name_of(group_health health) {
+    constexpr std::array<std::string_view, 7> names{"ready",        "surplus",  "copying",    "draining",
+                                                    "lacks copies", "starting", "unreachable"};
+    return names.at(static_cast<std::size_t>(health));
+}
+
+/// Returns the nodes whose replicas vote now, as far as that is known.
+inline std::set<raft::node_id> holding_nodes(group_record const& record, group_facts const& facts) {
+    std::set<raft::node_id> nodes;
+    for (auto const& [id, node] : record.replicas) {
+        if ((facts.actual ? facts.actual->voters : record.voters).contains(id) && !facts.lost.contains(id))
+            nodes.insert(node);
+    }
+    return nodes;
+}
+
+/// `root` is the root group as one node sees it.
+inline group_health health_of(group_picture const& root, group_record const& record, group_facts const& facts) {
+    if (!record.is_ready) return group_health::starting;
+    if (!facts.has_leader) return group_health::unreachable;
+    auto const stays = [&](member_picture const& member) { return !member.is_overdue && !root.drains(member); };
+    auto const staying = static_cast<std::size_t>(std::ranges::count_if(root.members, stays));
+    std::set<raft::node_id> const nodes = holding_nodes(record, facts);
+    auto const is_heard = [&](raft::node_id node) { return root.find(node) != nullptr && root.find(node)->is_heard; };
+    auto const heard = static_cast<std::size_t>(std::ranges::count_if(nodes, is_heard));
+    if (heard < std::min(wanted_replicas(root.goals, staying), root.members.size())) return group_health::lacks_copies;
+    if (std::ranges::any_of(nodes, [&](raft::node_id node) { return root.goals.draining.contains(node); }))
+        return group_health::draining;
+    if (record.replicas.size() != record.voters.size() || nodes != voting_nodes(record)) return group_health::copying;
+    return record.is_surplus ? group_health::surplus : group_health::ready;
+}
+
+}  // namespace phantomdb::cluster

@@ -1,0 +1,203 @@
+/// @file Gathers what `plan_groups` needs to know, and commits its plans.
+#pragma once
+
+#include <phantomdb/cluster/frame.hpp>
+#include <phantomdb/cluster/groups/group_transport.hpp>
+#include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
+#include <phantomdb/cluster/groups/snapshot_reports.hpp>
+#include <phantomdb/cluster/groups/transaction.hpp>
+#include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/group_survey.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace phantomdb::sql {
+
+namespace {
+
+std::set<cluster::group_id> ready_among(cluster::group_records const& records) {
+    std::set<cluster::group_id> ready;
+    for (auto const& [group, record] : records) {
+        if (record.is_ready) ready.insert(group);
+    }
+    return ready;
+}
+
+}  // namespace
+
+void group_steward::want_groups(std::size_t count) { wanted_ = std::max(wanted_, count); }
+
+bool group_steward::round(cluster::group_picture const& root) {
+    auto const listening = std::chrono::milliseconds(shared_.configuration.number("phantomdb.election_timeout"));
+    cluster::group_node& node = shared_.replicated->groups();
+    auto const map = node.is_active() ? node.map() : std::make_shared<cluster::group_map const>();
+    if (!root.goals.groups && map->empty()) return false;
+
+    group_wishes const wishes = shared_.replicated->group_wishes_heard().take();
+    want_groups(wishes.groups);
+    cluster::groups_picture picture;
+    picture.nodes = picture_nodes(root, wishes.leaving);
+    // A new leader has heard of nobody yet.
+    bool const are_all_heard = std::ranges::all_of(root.members, &cluster::member_picture::is_caught_up);
+    if (!are_all_heard && clock::now() < started_at_ + listening) return false;
+    picture.root_leader = root.leader;
+    picture.goals = root.goals;
+    picture.groups = map->groups();
+    add_demand(picture, *map, wishes);
+    if (picture.groups.empty() && picture.wanted_groups == 0 && picture.regions.empty()) return false;
+    if (ready_among(picture.groups).empty() && !may_start_groups(root)) return false;
+    picture.last_group =
+        static_cast<cluster::group_id>(cluster::stored_number(shared_.shard->stored(), cluster::last_group_key()));
+    picture.may_change_ready = clock::now() >= may_change_ready_at_;
+    add_facts(picture, *map);
+    if (picture == at_rest_) return false;
+
+    cluster::group_records const planned = cluster::plan_groups(picture);
+    bool const has_changes = planned != map->groups();
+    if (has_changes) commit(map->groups(), planned);
+    else at_rest_ = std::move(picture);
+    retired_.clear();
+    wanted_ = 0;
+    is_changing_ = std::ranges::any_of(planned, [](auto const& entry) {
+        return !entry.second.is_ready || entry.second.replicas.size() != entry.second.voters.size();
+    });
+    return has_changes;
+}
+
+std::vector<cluster::node_picture> group_steward::picture_nodes(cluster::group_picture const& root,
+                                                                std::set<raft::node_id> const& leaving) {
+    using enum cluster::node_state;
+    constexpr std::chrono::seconds short_silence{2};
+    std::vector<cluster::node_picture> nodes;
+    std::erase_if(heard_at_, [&](auto const& entry) { return root.find(entry.first) == nullptr; });
+    for (cluster::member_picture const& member : root.members) {
+        clock::time_point& heard_at = heard_at_.try_emplace(member.node, started_at_).first->second;
+        if (member.is_heard) heard_at = clock::now();
+        auto const succeeds = [&](cluster::member_picture const& other) {
+            return other.is_heard && cluster::number_of(other.node) == cluster::number_of(member.node);
+        };
+        cluster::node_state state = clock::now() < heard_at + short_silence ? slow : silent;
+        if (member.is_caught_up) state = ready;
+        if (member.is_overdue) state = overdue;
+        if (!member.is_heard && std::ranges::any_of(root.members, succeeds)) state = gone;
+        if (leaving.contains(cluster::number_of(member.node))) state = gone;
+        nodes.push_back({member.node, member.where.value_or(cluster::place()), state, root.drains(member)});
+    }
+    return nodes;
+}
+
+void group_steward::add_demand(cluster::groups_picture& picture, cluster::group_map const& map,
+                               group_wishes const& wishes) {
+    auto const catalog = shared_.catalog.settled();
+    if (std::exchange(catalog_version_, catalog->version()) != catalog->version()) {
+        has_regional_table_ = has_hashed_table_ = false;
+        for (auto const& [id, table] : catalog->tables()) {
+            if (schema::is_temporary(*table)) continue;
+            has_regional_table_ = has_regional_table_ || table->place == schema::table_place::by_region;
+            has_hashed_table_ = has_hashed_table_ || table->shards_by_hash;
+        }
+    }
+    std::optional<std::uint32_t> const goal = picture.goals.groups;
+    bool const is_automatic = goal == 0U;
+    for (auto& [group, record] : picture.groups) {
+        if (is_automatic && retired_.contains(group) && record.region.empty()) record.is_surplus = true;
+        if (!record.is_surplus && record.region.empty()) ++picture.wanted_groups;
+    }
+    if (is_automatic) {
+        auto const stays = [](cluster::node_picture const& one) {
+            return one.state < cluster::node_state::overdue && !one.is_draining;
+        };
+        auto const staying = static_cast<std::size_t>(std::ranges::count_if(picture.nodes, stays));
+        if (has_hashed_table_ && picture.wanted_groups == 0 && staying > 1) want_groups(staying);
+        picture.wanted_groups = std::max(picture.wanted_groups, wanted_);
+    } else if (goal) {
+        picture.wanted_groups = *goal > 1 ? *goal : 0;
+    }
+    if (goal == 1U || picture.wanted_groups == 0) return;
+    picture.regions = wishes.regions;
+    for (cluster::group_shard const& shard : map.shards()) picture.regions.insert(shard.region);
+    std::set<std::string> present;
+    for (cluster::node_picture const& one : picture.nodes) present.insert(one.where.region);
+    if (has_regional_table_) picture.regions = present;
+    std::erase_if(picture.regions,
+                  [&](std::string const& region) { return region.empty() || !present.contains(region); });
+}
+
+void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_map const& map) {
+    constexpr std::chrono::milliseconds busy_interval{100}, idle_interval{1000};
+    if (map.groups().empty()) return;
+    if (reported_for_ != map.groups() || clock::now() > reported_at_ + (is_changing_ ? busy_interval : idle_interval)) {
+        reports_ = gather_replica_reports(shared_);
+        reported_for_ = map.groups();
+        reported_at_ = clock::now();
+    }
+    picture.facts = group_survey::facts_of(shared_.replicated->groups(), map, reports_);
+    std::set<cluster::group_id> empty;
+    for (auto const& [group, record] : map.groups()) {
+        if (record.is_surplus) empty.insert(group);
+    }
+    for (cluster::group_shard const& shard : map.shards()) empty.erase(shard.group);
+    std::erase_if(emptied_, [&](auto const& entry) { return !empty.contains(entry.first); });
+    for (cluster::group_id const group : empty) picture.facts[group].is_unused = is_unused(group);
+}
+
+/// The group is empty. The delay lets the statements finish that had chosen it for their table locks.
+bool group_steward::is_unused(cluster::group_id group) {
+    constexpr std::chrono::seconds delay{2};
+    cluster::group_node& node = shared_.replicated->groups();
+    if (!emptied_.contains(group)) emptied_.emplace(group, emptying{clock::now(), node.times().issue().time});
+    emptying const& since = emptied_.at(group);
+    return clock::now() > since.at + delay && !node.reports().may_read(group, since.time);
+}
+
+/// An older node cannot run a second group, and a prepared transaction may commit DDL that the others would not see.
+bool group_steward::may_start_groups(cluster::group_picture const& root) const {
+    auto const is_upgraded = [&](cluster::member_picture const& member) {
+        return member.node == root.leader ||
+               shared_.replica->groups().network().protocol_of(member.node) >= cluster::first_protocol_with_groups;
+    };
+    return std::ranges::all_of(root.members, is_upgraded) && mvcc::held_labels(shared_.shard->view()).empty();
+}
+
+void group_steward::commit(cluster::group_records const& before, cluster::group_records const& after) {
+    constexpr std::chrono::milliseconds lock_timeout{250};
+    constexpr std::chrono::seconds pause_after_timeout{1};
+    cluster::group_node& node = shared_.replicated->groups();
+    mvcc::transaction_options options;
+    options.lock_timeout = lock_timeout;
+    auto transaction = shared_.shard->begin(options);
+    std::set<cluster::group_id> const were_ready = ready_among(before), are_ready = ready_among(after);
+    if (were_ready != are_ready) {
+        // An open DDL transaction may hold this lock for long, and repairs must not wait for it.
+        may_change_ready_at_ = clock::now() + pause_after_timeout;
+        transaction.lock(cluster::group_key(cluster::group_key_kind::group_list));
+    }
+    std::string const version_key = cluster::group_key(cluster::group_key_kind::schema_version);
+    transaction.lock(version_key);
+    if (node.is_active() && node.map()->groups() != before) return;
+    if (!std::ranges::includes(are_ready, were_ready)) {
+        // A group that is undecided about the last DDL commit might have to ask the one that is removed.
+        auto* const all = cluster::distributed_transaction::of(transaction);
+        for (cluster::group_id const group : are_ready) {
+            if (were_ready.contains(group))
+                all->lock_in(transaction, group, {version_key, mvcc::lock_mode::update}, mvcc::lock_wait::block);
+        }
+    }
+    for (auto const& [group, record] : before) {
+        if (!after.contains(group)) transaction.erase(cluster::group_record_key(group));
+    }
+    for (auto const& [group, record] : after) {
+        auto const old = before.find(group);
+        if (old == before.end()) transaction.put(cluster::last_group_key(), cluster::big_endian(group));
+        if (old == before.end() || old->second != record)
+            transaction.put(cluster::group_record_key(group), codec::pack(record));
+    }
+    transaction.commit();
+    if (were_ready != are_ready) may_change_ready_at_ = {};
+}
+
+}  // namespace phantomdb::sql

@@ -1,0 +1,45 @@
+/// @file Defines `group_survey`: the Raft groups as one node sees them at one moment. Private to the library.
+#pragma once
+
+#include <phantomdb/cluster/groups/group_health.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/group_requests.hpp>
+
+#include <map>
+#include <memory>
+
+namespace phantomdb::sql {
+
+/// Making one asks all reachable nodes, if the cluster has groups.
+struct group_survey {
+    explicit group_survey(instance::shared_state& node) {
+        cluster::group_node const& groups = node.replicated->groups();
+        map = groups.is_active() ? groups.map() : std::make_shared<cluster::group_map const>();
+        if (!map->groups().empty()) reports = gather_replica_reports(node);
+        facts = facts_of(groups, *map, reports);
+    }
+
+    /// It leaves `is_unused` false.
+    static std::map<cluster::group_id, cluster::group_facts> facts_of(cluster::group_node const& groups,
+                                                                      cluster::group_map const& map,
+                                                                      replica_reports const& reports) {
+        std::map<cluster::group_id, cluster::group_facts> facts;
+        for (auto const& [node, replicas] : reports) {
+            for (cluster::replica_report const& report : replicas) {
+                if (report.is_lost) facts[report.group].lost.insert(report.id);
+            }
+        }
+        for (auto const& [group, record] : map.groups()) {
+            facts[group].has_leader = groups.has_leader(group);
+            cluster::replica_report const* const leader = leader_report(reports, group);
+            if (leader != nullptr && leader->has_final_members) facts[group].actual = {leader->members, leader->voters};
+        }
+        return facts;
+    }
+
+    std::shared_ptr<cluster::group_map const> map;
+    replica_reports reports;
+    std::map<cluster::group_id, cluster::group_facts> facts;
+};
+
+}  // namespace phantomdb::sql
