@@ -30,12 +30,16 @@
 #include <phantomdb/cluster/groups/mover.ipp>
 #include <phantomdb/cluster/groups/node.ipp>
 #include <phantomdb/cluster/groups/oracle.ipp>
+#include <phantomdb/cluster/groups/prepared.ipp>
 #include <phantomdb/cluster/groups/replica.ipp>
 #include <phantomdb/cluster/groups/replica_host.ipp>
 #include <phantomdb/cluster/groups/replica_orders.ipp>
+#include <phantomdb/cluster/groups/row_watch.ipp>
+#include <phantomdb/cluster/groups/single_store.ipp>
 #include <phantomdb/cluster/groups/snapshot.ipp>
 #include <phantomdb/cluster/groups/snapshot_bindings.ipp>
 #include <phantomdb/cluster/groups/snapshot_reports.ipp>
+#include <phantomdb/cluster/groups/staged_parts.ipp>
 #include <phantomdb/cluster/groups/transaction.ipp>
 #include <phantomdb/cluster/groups/transaction_commit.ipp>
 #include <phantomdb/cluster/groups/two_phase.ipp>

@@ -61,6 +61,14 @@ void heed_prepared_transactions(data_directory::engine& parts) {
     }
 }
 
+namespace {
+
+error prepared_refusal(sqlstate code, std::string_view name, char const* reason) {
+    return {code, "prepared transaction with identifier \"" + std::string(name) + "\" " + reason};
+}
+
+}  // namespace
+
 void finish_prepared_transaction(data_directory::engine& parts, std::string_view name, bool commits,
                                  function_ref<void(mvcc::held_label const&)> permit) {
     // The limits of the settings must not refuse a transaction that is already prepared.
@@ -68,21 +76,40 @@ void finish_prepared_transaction(data_directory::engine& parts, std::string_view
     auto const account = limited != nullptr ? std::make_shared<storage::spill_account>(limited->space) : nullptr;
     // Before the claim: if another node leads in between, this commit is refused.
     exec::sql_transaction outcome = parts.begin({.spill = account.get()});
-    auto claim = parts.shard->held().take(name);
-    permit(claim.label());
-    outcome.refresh_snapshot();
+    // With several Raft groups, their leaders publish the catalog and release the locks (cluster/groups/prepared.hpp).
+    bool const has_groups = outcome.leaves_catalog_to_leader();
+    if (!outcome.lock(mvcc::held_content_key(name), mvcc::lock_mode::update, mvcc::lock_wait::skip))
+        throw prepared_refusal(errc::object_not_in_prerequisite_state, name, "is busy");
     detail::held_effects effects;
-    if (commits) effects = detail::write_again(detail::held_writes(outcome.view(), name), outcome);
-    outcome.erase(mvcc::held_label_key(name));
-    outcome.erase(mvcc::held_content_key(name));
-    auto const staged = outcome.stage();
-    auto const commit = [&] {
-        outcome.commit();
-        claim.remove();
+    auto const write_outcome = [&](mvcc::held_label const& label) {
+        permit(label);
+        outcome.refresh_snapshot();
+        if (commits) effects = detail::write_again(detail::held_writes(outcome.view(), name), outcome);
+        outcome.erase(mvcc::held_label_key(name));
+        outcome.erase(mvcc::held_content_key(name));
+        return outcome.stage();
+    };
+    auto const forget_sequences = [&] {
         for (schema::object_id const sequence : effects.sequences) parts.sequences->forget(sequence);
     };
-    if (effects.defines) parts.catalog->commit_records(outcome, commit);
-    else commit();
+    std::shared_ptr<void> staged;
+    if (has_groups) {
+        auto const label = outcome.latest(mvcc::held_label_key(name));
+        if (!label) throw prepared_refusal(errc::undefined_object, name, "does not exist");
+        write_outcome(codec::unpack<mvcc::held_label>(*label));
+        outcome.commit();
+        forget_sequences();
+    } else {
+        auto claim = parts.shard->held().take(name);
+        staged = write_outcome(claim.label());
+        auto const commit = [&] {
+            outcome.commit();
+            claim.remove();
+            forget_sequences();
+        };
+        if (effects.defines) parts.catalog->commit_records(outcome, commit);
+        else commit();
+    }
     parts.saga_board->wake();
     if (effects.rewrites) parts.numbers.catch_up();
 }

@@ -145,6 +145,8 @@ enum class group_request_kind : std::uint8_t {
     fragment,  ///< for distributed queries
     status,    ///< for the rebalancer and the system views
     archive,   ///< for the WAL archive
+    merge,     ///< for large transactions
+    watch,     ///< for concurrent index builds
 };
 
 struct group_request {

@@ -176,10 +176,24 @@ storage::database_snapshot snapshot_of(mvcc::local_shard const& shard, group_mom
     // The rows of a staged commit are read from its blocks, which are other keys than the wanted ones.
     bool const may_have_staged = whole.routed() != moment.base.routed();
     auto rows = std::make_shared<rows_with_commits>(moment.base);
-    for (auto const* const commits : {&moment.later, &late}) {
-        for (mvcc::queued_commit const& commit : *commits) rows->add(commit, may_have_staged ? nullptr : &wanted);
+    for (mvcc::queued_commit const& commit : moment.later) rows->add(commit, may_have_staged ? nullptr : &wanted);
+    if (!may_have_staged) {
+        for (mvcc::queued_commit const& commit : late) rows->add(commit, &wanted);
+        return rows->empty() ? whole : moment.base.through(std::move(rows));
     }
-    return rows->empty() ? whole : shard.with_staged(moment.base.through(std::move(rows)));
+    if (!rows->empty()) whole = shard.with_staged(moment.base.through(std::move(rows)));
+
+    // A late commit has merged the blocks with its keys only behind the position, so it must lie above them here.
+    storage::write_batch shown_records;
+    shown_records.erase_span(mvcc::staging::key_of(mvcc::staging::key_kind::record),
+                             mvcc::staging::key_of(mvcc::staging::key_kind::owner_lock));
+    for (mvcc::queued_commit const& commit : late) {
+        rows = std::make_shared<rows_with_commits>(whole);
+        rows->add({commit.lsn, std::make_shared<storage::write_batch const>(shown_records)}, nullptr);
+        rows->add(commit, nullptr);
+        whole = shard.with_staged(moment.base.through(std::move(rows)));
+    }
+    return whole;
 }
 
 }  // namespace phantomdb::cluster

@@ -8,6 +8,7 @@
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
+#include <phantomdb/cluster/groups/row_watch.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/groups/snapshot_reports.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
@@ -96,6 +97,13 @@ void group_node::add_handlers() {
     serve(changes, [this](group_replica& replica, body_type body, cancel_type cancel) {
         return serve_move_request(*this, replica, unpack<move_request>(body), cancel);
     });
+    serve(merge, [](group_replica& replica, body_type body, cancel_type cancel) {
+        replica.require_leader();
+        cancellable const stops(cancel != nullptr ? &cancel->flag() : nullptr);
+        replica.shard().finish_staged(unpack<std::uint64_t>(body));
+        return std::string();
+    });
+    serve(watch, row_watch::make_handler(*this));
     serve(waits, [](group_replica& replica, body_type, cancel_type) { return pack(waits_in(replica)); });
 }
 

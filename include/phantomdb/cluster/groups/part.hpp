@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/transaction_link.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/lock_owner.hpp>
 
 #include <memory>
@@ -82,10 +83,10 @@ private:
 class group_part {
 public:
     group_part(group_node& node, group_id group, mvcc::transaction_options const& options,
-               storage::spill_account* spill)
+               storage::spill_account* spill, std::uint64_t transaction)
         : node_(node), replica_(node.replica(group)) {
         if (replica_ != nullptr && admit()) {
-            owner_ = std::make_unique<mvcc::lock_owner>(replica_->shard().new_transaction_id(), spill);
+            owner_ = std::make_unique<mvcc::lock_owner>(transaction | mvcc::local_owner_bit, spill);
             return;
         }
         replica_.reset();

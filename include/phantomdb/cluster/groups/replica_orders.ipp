@@ -3,8 +3,11 @@
 
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 
 #include <algorithm>
 #include <limits>
@@ -191,7 +194,10 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
     storage::lsn_type lsn = 0;
     auto const commit = [&] {
         if (!caller.mark.empty()) request.batch.erase(caller.mark);
+        std::optional<prepared_changes> prepared;
+        if (group_ == root_group) prepared.emplace(shard(), request.batch);
         lsn = shard().commit(std::move(request));
+        if (prepared) prepared->apply();
     };
     if (order.label) {
         order.label->transaction = caller.owner->id();
@@ -218,9 +224,16 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
         throw refusal();
     storage::write_batch record;
     record.put(order.id.record_key(), commit_record{commit_state::prepared, 0, order.participants}.bytes());
-    mvcc::held_label const label{order.id.held_name(), caller.owner->id()};
-    request.is_stamped = false;  // The outcome gets the time of the change feeds.
-    shard().hold(std::move(request), {label, caller.owner, std::numeric_limits<std::size_t>::max(), &record});
+    mvcc::held_label const label{order.id.held_name(), caller.owner->id() & ~mvcc::local_owner_bit};
+    // The outcome gets the time of the change feeds. Readers of that time must wait for it, as those of the rows do.
+    if (std::exchange(request.is_stamped, false))
+        request.batch.put(mvcc::feed_prefix(0, mvcc::feed_part::clock), big_endian(mvcc::unstamped));
+    if (order.label)
+        shard().locks().impose(*caller.owner, mvcc::held_content_key(order.label->name), mvcc::lock_mode::update);
+    constexpr std::size_t most_stored_locks = 8192;
+    mvcc::hold_request const how{label, caller.owner, std::numeric_limits<std::size_t>::max(), &record};
+    if (caller.owner->locks() <= most_stored_locks || order.label) shard().hold(std::move(request), how);
+    else hold_without_row_locks(shard(), std::move(request), how);
 
     auto const vote = stored_record(order.id);
     if (!vote || vote->state == commit_state::aborted) throw refusal();
@@ -270,6 +283,7 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
         try {
             auto claim = shard().held().take(name);
             storage::write_batch batch = request.commit_time ? prepared->writes : storage::write_batch();
+            prepared_changes const of_clients(shard(), batch, name);
             commit_state const state = request.commit_time ? commit_state::committed : commit_state::aborted;
             batch.put(request.id.record_key(),
                       commit_record{state, request.commit_time.value_or(0), prepared->participants}.bytes());
@@ -277,6 +291,7 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
             batch.erase(mvcc::held_content_key(name));
             bool const is_stamped = group_ == root_group && has_feed_keys(batch);
             around_commit(batch, [&] { shard().commit({std::move(batch), 0, nullptr, true, epoch, is_stamped}); });
+            of_clients.apply();
             claim.remove();
         } catch (error const& failure) {
             // Another thread has the claim, or has just used it.

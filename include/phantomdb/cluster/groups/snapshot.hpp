@@ -10,7 +10,7 @@
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/snapshot_reports.hpp>
 #include <phantomdb/cluster/shards/part_cursor.hpp>
-#include <phantomdb/storage/routed_rows.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 
 #include <map>
 #include <memory>
@@ -45,7 +45,7 @@ struct group_reads {
 
 /// It is thread-safe. Reads throw 57P03 if a group has no leader, and `serialization_failure` if the state is no longer
 /// kept or if DDL has changed the table between the root snapshot and the time.
-class group_snapshot final : public storage::routed_rows, private part_source<storage::database_snapshot> {
+class group_snapshot final : public mvcc::group_rows, private part_source<storage::database_snapshot> {
 public:
     /// Unless one of the next three is called before the first read, it reads all groups at a time from the oracle.
     group_snapshot(group_node& node, storage::database_snapshot root);
@@ -61,8 +61,10 @@ public:
     /// Reads each group's newest state. It binds `statement` before it reads a key that is not locked.
     void read_newest(std::shared_ptr<lock_knowledge> locks, storage::database_snapshot statement) const;
 
-    /// Gets the time now, if it has none. Returns whether the root snapshot has all DDL before that time.
-    bool fix_time() const;
+    /// If the first table that it reads is not placed, it reads the root snapshot as it is, and asks no leader. Reads
+    /// of placed tables then throw `object_not_in_prerequisite_state`.
+    void prefer_root_snapshot() const { prefers_root_ = true; }
+
     /// Returns whether it has a time, or has read a group without one.
     bool is_bound() const;
     /// Makes the groups keep the commits that follow it.
@@ -76,7 +78,11 @@ public:
     /// Returns the group in which it reads `key`, and its position there. It binds that group if need be.
     std::pair<group_id, storage::lsn_type> position_of(std::string_view key) const;
 
-    // ---- routed_rows ----
+    // ---- group_rows ----
+
+    bool fix_time() const override;
+    storage::database_snapshot as_single_store(storage::database_snapshot const& self) const override;
+    std::vector<std::shared_ptr<mvcc::local_shard>> other_stores() const override;
 
     std::optional<storage::stored_value> get(std::string_view key) const override;
     void get_many(std::span<std::string_view const> keys,
@@ -109,6 +115,7 @@ private:
     bool find_cached(std::string_view key, std::optional<storage::stored_value>& value) const;
     std::shared_ptr<group_map const> map_for(std::uint32_t object, group_finder const& groups) const;
     void require_definition(std::uint32_t object) const;
+    bool stays_in_root_snapshot(std::uint32_t object) const;
     template <class Read>
     void retry_after_moves(Read const& read) const;
     void fetch_keys(std::span<std::string_view const> keys, std::vector<std::size_t> const& wanted,
@@ -138,6 +145,7 @@ private:
 
     // These are set before the first read.
     mutable read_mode mode_ = read_mode::at_time;
+    mutable bool prefers_root_ = false;
     mutable std::uint32_t table_ = 0;
     mutable std::map<group_id, std::uint64_t> trusted_;
     mutable std::uint64_t otherwise_trusted_ = 0;

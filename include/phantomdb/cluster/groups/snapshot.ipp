@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/shards/row_cache.hpp>
+#include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
 #include <algorithm>
@@ -158,6 +159,9 @@ std::shared_ptr<group_map const> group_snapshot::map_for(std::uint32_t object, g
         mode_ == read_mode::newest && object >= schema::first_user_id ? of(statement_) : nullptr;
     if (statement != nullptr && !statement->is_bound()) statement->map();
 
+    static auto const without_shards = std::make_shared<group_map const>();
+    if (prefers_root_ && stays_in_root_snapshot(object)) return without_shards;
+
     std::unique_lock hold(mutex_);
     if (time_ == 0 && mode_ != read_mode::at_time && map_ == nullptr) {
         cluster_metadata metadata = node_.root().history().metadata();
@@ -180,7 +184,27 @@ std::shared_ptr<group_map const> group_snapshot::map_for(std::uint32_t object, g
     return map_;
 }
 
+bool group_snapshot::stays_in_root_snapshot(std::uint32_t object) const {
+    bool const is_placed = root_.get(object_rule_key(object & ~codec::chunk_object_bit)).has_value();
+    auto root = node_.replica(root_group);
+    std::lock_guard const hold(mutex_);
+    if (time_ != 0 || (is_placed && !only_group_)) return false;
+    if (is_placed) {
+        throw error(errc::object_not_in_prerequisite_state,
+                    "cannot read a table of other Raft groups in a snapshot that may be stale")
+            .with_detail("The snapshot has already read this node's replica of the root group without asking a leader.")
+            .with_hint("Reset phantomdb.read_consistency and phantomdb.max_staleness for this transaction.");
+    }
+    if (!std::exchange(only_group_, root_group)) {
+        storage::lsn_type const lsn = root_.lsn();
+        bindings_[root_group] = std::make_shared<binding const>(
+            binding{lsn, lsn, std::move(root), {{root_, {}, {}, lsn}, newest_time, lsn}});
+    }
+    return true;
+}
+
 void group_snapshot::require_definition(std::uint32_t object) const {
+    if (prefers_root_) stays_in_root_snapshot(object);
     if (std::lock_guard const hold(mutex_); !lacks_definitions_ || object < schema::first_user_id) return;
     if (node_.root().history().change_since(object, root_.lsn()) != table_change::redefined) return;
     throw error(errc::serialization_failure, "could not serialize access due to concurrent schema changes")

@@ -22,6 +22,7 @@
 namespace phantomdb::cluster {
 
 struct divided_commit;
+class staged_parts;
 
 /// Its transaction owns it, and the transaction's thread uses it.
 class distributed_transaction final : public mvcc::group_transaction<storage::database_store> {
@@ -49,7 +50,7 @@ public:
     void keep_commits(snapshot_type const& snapshot) override;
     std::uint64_t next_row_number() override;
     void leave_catalog_to_leader() override { leaves_catalog_ = true; }
-    void stage(owner_type&, mvcc::own_writes const&) override {}
+    void stage(owner_type& owner, mvcc::own_writes const& writes) override;
     storage::lsn_type commit(owner_type& owner, mvcc::own_writes const& writes, mvcc::read_set const* reads) override;
     void hold(owner_type& owner, mvcc::own_writes const& writes, mvcc::read_set const* reads,
               mvcc::held_label const& label, std::size_t most_held) override;
@@ -107,7 +108,13 @@ private:
     group_id group_for_table(owner_type const& owner, std::uint32_t table) const;
     void await_move(std::optional<std::chrono::milliseconds>& until) const;
 
+    // In staged_parts.ipp and prepared.ipp.
+    group_id pin_staged_key(owner_type& owner, mvcc::own_writes const& writes, std::string_view key);
+    divided_commit pin_shards(owner_type& owner, storage::write_batch const& batch);
+    void join_prepared_groups(owner_type& owner, mvcc::own_writes const& writes);
+
     // In transaction_commit.ipp.
+    void add_lock_notices(owner_type const& owner, storage::write_batch& batch) const;
     void lock_metadata(owner_type& owner, divided_commit& commit, storage::write_batch const& batch);
     void lock_changed_shards(owner_type& owner, group_map const& before, group_map const& after);
     bool lock_moving_shards(owner_type& owner, divided_commit const& commit);
@@ -120,6 +127,7 @@ private:
 
     group_node& node_;
     std::uint64_t const id_;
+    std::shared_ptr<staged_parts> staged_;  // It is destroyed after the locks of `parts_`.
     std::map<group_id, std::unique_ptr<group_part>> parts_;
     std::vector<std::pair<group_id, std::size_t>>
         runs_;  // These count the locks in the order in which they were taken.
@@ -129,6 +137,7 @@ private:
     std::set<std::string, std::less<>> exclusive_tables_;  // Some may have been released.
     std::map<group_id, storage::write_batch> direct_writes_;
     std::optional<attempt> attempt_;
+    bool finishes_prepared_ = false;  // The prepared transaction has the locks of the shards.
     bool defers_tables_ = false, needs_all_definitions_ = false, leaves_catalog_ = false, gives_way_ = false;
 };
 

@@ -30,7 +30,8 @@ group_contact distributed_transaction::contact(owner_type& owner, group_id group
         return {node_, node_.root(), owner.root_owner(), owner.epoch()};
     }
     auto& part = parts_[group];
-    if (part == nullptr) part = std::make_unique<group_part>(node_, group, owner.options(), owner.spill_account());
+    if (part == nullptr)
+        part = std::make_unique<group_part>(node_, group, owner.options(), owner.spill_account(), owner.id());
     return part->contact();
 }
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/divided_commit.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
 #include <phantomdb/mvcc/staging/commit_writer.hpp>
@@ -24,6 +25,7 @@ error moved_during_commit() {
 // ---- dividing ----
 
 void distributed_transaction::lock_changed_shards(owner_type& owner, group_map const& before, group_map const& after) {
+    if (finishes_prepared_) return;
     for (group_shard const* const shard : replaced_shards(before, after)) {
         std::string key = ownership_key(shard->number);
         if (!holds_in(owner, shard->group, key, mvcc::lock_mode::update))
@@ -61,12 +63,16 @@ bool distributed_transaction::lock_moving_shards(owner_type& owner, divided_comm
     return true;
 }
 
-divided_commit distributed_transaction::divide(owner_type& owner, storage::write_batch batch, bool is_stamped) {
-    take_table_locks(owner);
+void distributed_transaction::add_lock_notices(owner_type const& owner, storage::write_batch& batch) const {
     for (std::string const& key : exclusive_tables_) {
         if (owner.holds_in_root(key, mvcc::lock_mode::update))
             batch.erase(table_lock_notice(storage::object_of(std::string_view(key).substr(schema::id_bytes))));
     }
+}
+
+divided_commit distributed_transaction::divide(owner_type& owner, storage::write_batch batch, bool is_stamped) {
+    take_table_locks(owner);
+    add_lock_notices(owner, batch);
     divided_commit commit;
     commit.changes = metadata_changes::of(batch);
     commit.is_stamped = is_stamped;
@@ -79,7 +85,11 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
             lock_changed_shards(owner, *commit.before, *commit.after);
         }
         commit.parts.clear();
-        for (auto const& [group, writes] : direct_writes_) commit.parts[group].batch = writes;
+        if (staged_ != nullptr && !staged_->add_records(commit)) throw moved_during_commit();
+        for (auto const& [group, writes] : direct_writes_) {
+            storage::write_batch& first = commit.parts[group].batch;
+            first = first.empty() ? writes : storage::write_batch::from_bytes(first.bytes() + writes.bytes());
+        }
         commit.add(batch);
         commit.add_ownership();
         // A group that becomes ready gets the version that the others have.
@@ -90,6 +100,9 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
                                         : std::vector<group_id>()) {
             if (commit.changes.defines || std::ranges::count(were_ready, group) == 0)
                 commit.parts[group].batch.put(group_key(group_key_kind::schema_version), version);
+        }
+        if (finishes_prepared_) {
+            for (auto& [group, part] : commit.parts) part.claims.clear();
         }
         if (lock_moving_shards(owner, commit)) return commit;
     }
@@ -142,7 +155,10 @@ storage::lsn_type distributed_transaction::commit(owner_type& owner, mvcc::own_w
     PHANTOMDB_ASSERT(!attempt_);
     needs_all_definitions_ = false;
     bool is_stamped = false;
-    storage::write_batch batch = writes ? mvcc::staging::whole_batch(writes, is_stamped) : storage::write_batch();
+    join_prepared_groups(owner, writes);
+    storage::write_batch batch;
+    if (staged_ != nullptr) batch = staged_->unstaged_batch(writes, is_stamped);
+    else if (writes) batch = mvcc::staging::whole_batch(writes, is_stamped);
     divided_commit commit = divide(owner, std::move(batch), is_stamped);
     std::map<group_id, commit_order> orders = orders_of(owner, commit, reads);
     if (is_stamped) {
@@ -153,7 +169,8 @@ storage::lsn_type distributed_transaction::commit(owner_type& owner, mvcc::own_w
     // The new owner's commits of a key must have later times than those of the old owner.
     if (commit.hands_over()) node_.times().issue();
 
-    bool const is_single = orders.size() == 1, awaits_outcomes = reads != nullptr || orders.contains(root_group);
+    bool const is_single = orders.size() == 1;
+    bool const awaits_outcomes = reads != nullptr || orders.contains(root_group) || staged_ != nullptr;
     storage::lsn_type const lsn = orders.empty() ? 0 : commit_orders(owner, std::move(orders), awaits_outcomes);
     for (auto const& [group, part] : commit.parts) note_commit(group, part.batch, is_single ? lsn : 0);
     direct_writes_.clear();
@@ -197,26 +214,6 @@ void distributed_transaction::note_commit(group_id group, storage::write_batch c
     if (lsn == 0 || batch.size() > most_remembered_keys) return;
     auto const remember = [&](std::string_view key, auto&&...) { node_.last_commit_of(group, key) = lsn; };
     batch.for_each(remember, remember, [](std::string_view, std::string_view) {});
-}
-
-void distributed_transaction::hold(owner_type& owner, mvcc::own_writes const& writes, mvcc::read_set const* reads,
-                                   mvcc::held_label const& label, std::size_t most_held) {
-    constexpr std::uint64_t most_bytes = std::uint64_t{1} << 30;
-    auto const refusal = [] {
-        return error(errc::feature_not_supported, "cannot PREPARE a transaction that has used several Raft groups");
-    };
-    bool is_stamped = false;
-    storage::write_batch batch =
-        writes ? mvcc::staging::whole_batch(writes, is_stamped, most_bytes) : storage::write_batch();
-    if (metadata_changes const changes = metadata_changes::of(batch); changes.defines || changes.changes_map)
-        throw refusal();
-    divided_commit commit = divide(owner, std::move(batch), false);
-    std::map<group_id, commit_order> orders = orders_of(owner, commit, reads);
-    commit_order& order = orders[root_group];
-    if (orders.size() > 1) throw refusal();
-    order.label = label;
-    order.most_held = most_held;
-    commit_orders(owner, std::move(orders), true);
 }
 
 // ---- attempts ----
