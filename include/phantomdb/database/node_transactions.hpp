@@ -5,11 +5,13 @@
 #pragma once
 
 #include <phantomdb/instance/cluster_node.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/table/remote_counters.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <thread>
 
 namespace phantomdb::detail {
@@ -28,10 +30,25 @@ inline void require_writable(data_directory::engine& parts, exec::sql_transactio
 }
 
 /// Waits until a new transaction sees every acknowledged commit, unless each of its statements will wait for that.
-inline void catch_up_for_transaction(data_directory::engine& parts, mvcc::isolation level) {
-    if (!parts.group.await_reads) return;
-    if (level == mvcc::isolation::read_committed && typed_writes_anywhere(parts) && parts.host->epoch() == 0) return;
-    parts.group.await_reads();
+/// Returns false if the transaction must use `begin_at_fixed_time` instead.
+inline bool catch_up_for_transaction(data_directory::engine& parts, mvcc::isolation level) {
+    if (!parts.group.await_reads) return true;
+    bool const keeps_snapshot = level != mvcc::isolation::read_committed;
+    if (keeps_snapshot && parts.host->router() != nullptr) return false;
+    if (keeps_snapshot || !typed_writes_anywhere(parts) || parts.host->epoch() != 0) parts.group.await_reads();
+    return true;
+}
+
+/// Begins a transaction whose snapshot of several Raft groups gets its time now. Returns the catalog of that time.
+[[gnu::noinline]] inline exec::stored_catalog::shared begin_at_fixed_time(data_directory::engine& parts,
+                                                                          mvcc::transaction_options const& options,
+                                                                          std::optional<exec::sql_transaction>& begun) {
+    exec::stored_catalog::shared catalog;
+    mvcc::take_consistent_snapshot([&] {
+        catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { begun.emplace(begin_routed(parts, options)); });
+        return begun->snapshot();
+    });
+    return catalog;
 }
 
 /// Waits until a follower that writes has applied every acknowledged commit. A lock would do the same, but a row that

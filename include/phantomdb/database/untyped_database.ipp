@@ -62,14 +62,28 @@ struct untyped_database::state {
             std::shared_ptr<bound_schema const> bound;
         };
         seen& last = per_thread<seen>();
-        if (parts.group.await_reads) parts.group.await_reads();
+        if (parts.group.await_reads) {
+            // With several Raft groups, the longer way below gets a time, which makes the snapshot current.
+            if (parts.host->router() != nullptr) last.database = 0;
+            else parts.group.await_reads();
+        }
         exec::stored_catalog const& stored = *parts.catalog;
         exec::sql_view view;
         auto const take = [&] { view = parts.view(); };
         if (last.database != number || !stored.is_still(last.bound->version, take)) {
-            last = {number, binding->over(*stored.pair_with_snapshot(nullptr, take))};
+            last = {number, take_with_schema(parts, view)};
         }
         use(std::move(view), last.bound);
+    }
+
+    [[gnu::noinline]] std::shared_ptr<bound_schema const> take_with_schema(data_directory::engine& parts,
+                                                                           exec::sql_view& view) const {
+        exec::stored_catalog::shared catalog;
+        mvcc::take_consistent_snapshot([&] {
+            catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { view = parts.view(); });
+            return view.base();
+        });
+        return binding->over(*catalog);
     }
 };
 
@@ -180,9 +194,11 @@ untyped_work untyped_database::begin(mvcc::isolation level) const {
     std::shared_ptr<data_directory> node;
     auto const& directory = shared_->serving(simulation_hooks::purpose::transaction, node);
     auto& parts = directory->parts();
-    detail::catch_up_for_transaction(parts, level);
     std::optional<exec::sql_transaction> begun;
-    auto catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { begun.emplace(detail::begin_routed(parts, how)); });
+    auto catalog =
+        detail::catch_up_for_transaction(parts, level)
+            ? parts.catalog->pair_with_snapshot(nullptr, [&] { begun.emplace(detail::begin_routed(parts, how)); })
+            : detail::begin_at_fixed_time(parts, how, begun);
     auto bound = shared_->binding->over(*catalog);
     return untyped_work(std::make_unique<untyped_work::engine>(directory, shared_->binding, std::move(bound),
                                                                std::move(catalog), std::move(*begun)));

@@ -345,6 +345,49 @@ std::optional<std::string_view> untyped_work::changes::erase_row(std::string_vie
     return statement_.as_read(statement_.erased);
 }
 
+namespace detail {
+
+/// Runs a change whose table lock travels with its first row lock, so that a write by key needs only one Raft group.
+/// Returns false if the change must run again in the ordinary way.
+[[gnu::noinline]] inline bool change_with_deferred_lock(untyped_work& owner, table_shape const& table,
+                                                        function_ref<void(untyped_work::changes&)> make) {
+    struct outdated_change : std::exception {};
+    auto& work = owner.parts();
+    cluster_node const& node = *work.from->parts().node.get();
+    transaction_context::savepoint before;
+    before.locks = work.transaction.locks();
+    before.exclusive = work.context.exclusive;
+    before.written_mark = work.context.written().size();
+    auto const run = [&](untyped_work::changes& made) {
+        node.defer_table_locks(work.transaction, false);
+        try {
+            // A routine can roll back to a savepoint before the first row lock, and would drop the table lock.
+            bound_table const& bound = work.tables().of(table);
+            auto const& routines = work.context.catalog->all<schema::routine_descriptor>();
+            if (routines.begin() != routines.end() &&
+                (!bound.stored->table->triggers.empty() || bound.has_rules || !bound.defaults.empty()))
+                node.take_table_locks(work.transaction);
+            make(made);
+            node.take_table_locks(work.transaction);
+        } catch (mvcc::statement_restart const&) {
+            throw outdated_change();
+        }
+    };
+    node.defer_table_locks(work.transaction, true);
+    try {
+        owner.change(table, run);
+        return true;
+    } catch (outdated_change const&) {
+        return false;
+    } catch (...) {
+        node.defer_table_locks(work.transaction, false);
+        work.context.release_locks_since(before);
+        throw;
+    }
+}
+
+}  // namespace detail
+
 void untyped_work::change_objects(table_shape const& table, function_ref<void(object_changes&)> make) {
     if (remote_) remote_->change_objects(table, make);
     else change(table, make);
@@ -355,10 +398,17 @@ void untyped_work::change(table_shape const& table, function_ref<void(changes&)>
     engine& work = parts();
     work.require_open();
     exec::sql_transaction& transaction = work.transaction;
-    if (auto const& simulation = work.from->parts().simulation) simulation->before_change(table);
+    data_directory::engine& node = work.from->parts();
+    if (node.simulation) node.simulation->before_change(table);
+    if (node.group.await_reads || node.group.refuse_writes) [[unlikely]] {
+        if (!work.is_changing && node.node.get() != nullptr && transaction.groups() != nullptr) {
+            detail::raised_flag const deferring(work.is_changing);
+            if (detail::change_with_deferred_lock(*this, table, make)) return;
+        }
+        detail::catch_up_for_statement(node, transaction);
+        detail::require_writable(node, transaction);
+    }
     detail::raised_flag const changing(work.is_changing);
-    detail::catch_up_for_statement(work.from->parts(), transaction);
-    detail::require_writable(work.from->parts(), transaction);
     work.refresh();
     bound_table const& bound = work.lock_for_writing(table);
     // Rules that SQL computes may leave the transaction with another copy of the same definitions.

@@ -21,6 +21,9 @@ public:
     /// Adds to a transaction what the cluster needs for its schema change, such as the entries of the shard map.
     virtual void prepare_schema_change(exec::sql_transaction& transaction, schema::catalog const& next,
                                        exec::own_definitions const& changes) const = 0;
+    /// See the members of the same names in cluster/groups/transaction.hpp. The transaction has `groups()`.
+    virtual void defer_table_locks(exec::sql_transaction& transaction, bool defers) const = 0;
+    virtual void take_table_locks(exec::sql_transaction& transaction) const = 0;
 };
 
 /// Returns true if the typed transactions of this directory lock and commit through whichever node is the leader.

@@ -1,6 +1,7 @@
 /// @file Defines `replica_node`, the `cluster_node` of `instance_options::replica`. Private to the library.
 #pragma once
 
+#include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/instance/cluster_node.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/shards/schema_changes.hpp>
@@ -20,6 +21,12 @@ public:
     void prepare_schema_change(exec::sql_transaction& transaction, schema::catalog const& next,
                                exec::own_definitions const& changes) const override {
         ddl::update_shard_map(shared_, transaction, *changes.base, *changes.base, next, changes.objects);
+    }
+    void defer_table_locks(exec::sql_transaction& transaction, bool defers) const override {
+        cluster::distributed_transaction::of(transaction)->defer_table_locks(defers);
+    }
+    void take_table_locks(exec::sql_transaction& transaction) const override {
+        cluster::distributed_transaction::of(transaction)->take_table_locks(transaction);
     }
 
 protected:
