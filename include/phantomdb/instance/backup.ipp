@@ -6,6 +6,7 @@
 #include <phantomdb/instance/archive/marks.hpp>
 #include <phantomdb/instance/backup.hpp>
 #include <phantomdb/instance/backup_steps.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/value/json.hpp>
 
 namespace phantomdb::sql {
@@ -46,10 +47,13 @@ backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, ste
     refuse_existing(environment, file);
     storage::image_facts written;
     {
-        auto const view = shard.view();
+        storage::database_snapshot content;
+        mvcc::take_consistent_snapshot([&] { return content = shard.newest(); });
+        if (mvcc::group_rows const* const groups = mvcc::group_rows::of(content))
+            content = groups->as_single_store(content);
         auto const writing = progress_of_step(progress, "writing");
-        written = since.empty() ? storage::write_image(environment, file, view.base(), writing)
-                                : storage::write_increment(environment, file, since, view.base(), writing);
+        written = since.empty() ? storage::write_image(environment, file, content, writing)
+                                : storage::write_increment(environment, file, since, content, writing);
     }
     try {
         auto const again = verify_backup(environment, file, progress_of_step(progress, "reading again"));

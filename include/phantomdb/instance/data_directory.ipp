@@ -4,6 +4,7 @@
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/storage/forgetful_log.hpp>
 
 #include <condition_variable>
@@ -129,6 +130,10 @@ std::shared_ptr<data_directory> data_directory::in_memory() {
     return std::make_shared<data_directory>(std::move(parts));
 }
 
-void data_directory::checkpoint() { engine_->checkpoint(); }
+void data_directory::checkpoint() {
+    engine_->checkpoint();
+    if (engine_->shard == nullptr) return;
+    for (auto const& store : mvcc::other_stores(*engine_->shard)) store->checkpoint();
+}
 
 }  // namespace phantomdb

@@ -64,7 +64,7 @@ private:
 
     struct progress {
         std::uint64_t backlog = 0;
-        storage::lsn_type idle_lsn = 0;  // The index needs no look while this is the newest commit.
+        std::uint64_t idle_state = 0;  // The index needs no look while the newest snapshot has this state.
     };
 
     void run() {
@@ -93,11 +93,11 @@ private:
     }
 
     void pack_if_due(schema::object_id table, schema::index_descriptor const& index, progress& state) {
-        storage::lsn_type const lsn = parts.view().lsn();
-        if (lsn == state.idle_lsn || !takes_writes()) return;
+        std::uint64_t const commits = storage::state_of(parts.view().base());
+        if (commits == state.idle_state || !takes_writes()) return;
         if (!parts.view().is_reachable(storage::object_prefix(index.id), storage::object_end(index.id))) return;
         std::uint64_t const before = std::exchange(state.backlog, postings::backlog_of(parts.view(), index.id));
-        if (state.backlog < idle_deltas) state.idle_lsn = lsn;
+        if (state.backlog < idle_deltas) state.idle_state = commits;
         if (state.backlog < (state.backlog == before ? idle_deltas : batch_deltas)) return;
         postings::packer pass(table, index);
         // The pass is bounded, so that steady writes to one index do not starve the others.

@@ -3,6 +3,7 @@
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
@@ -293,6 +294,7 @@ std::string instance::shared_state::describe_key(std::string_view key) const {
     for (char byte : key.substr(0, schema::id_bytes)) id = id << 8 | static_cast<unsigned char>(byte);
     auto snapshot = catalog.current();
     if (id == schema::catalog_records_id) return "definition of " + described_definition(*snapshot, key);
+    if (id == schema::group_records_id) return "the shards of a table";
     if (id == schema::replication_slots_id) return "replication slots";
     if (id == schema::origins_and_epochs_id) return "replication origins";
     if (id == schema::unfinished_indexes_id) {
@@ -465,7 +467,7 @@ std::chrono::milliseconds cluster_timeout(instance const& store) {
     return std::chrono::milliseconds(store.shared().configuration.number("phantomdb.cluster_timeout"));
 }
 
-void instance::checkpoint() { state_->shard->checkpoint(); }
+void instance::checkpoint() { mvcc::checkpoint_all(*state_->shard); }
 
 instance::statistics instance::counters() const {
     auto counted = state_->shard->statistics();

@@ -4,6 +4,7 @@
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/replay.hpp>
 #include <phantomdb/instance/backup_steps.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/storage/image.hpp>
@@ -35,6 +36,11 @@ mvcc::shard_options by_hand() {
 void require_database(env::posix& environment, std::string const& directory) {
     if (environment.exists(env::join(directory, "store")) || environment.exists(env::join(directory, "log"))) return;
     throw error(errc::undefined_file, "there is no database in \"" + directory + "\"");
+}
+
+bool has_raft_groups(env::posix& environment, std::string const& directory) {
+    return cluster::is_node(environment, directory) &&
+           cluster::load_node_file(environment, directory).value().has_groups;
 }
 
 /// A database that nobody has open. That of a node is what the node knows to be committed; it stays on its own disk as it is.
@@ -185,6 +191,11 @@ backup_facts backup_directory(std::filesystem::path const& directory, std::strin
     env::posix environment;
     require_database(environment, directory.string());
     refuse_existing(environment, file);
+    if (has_raft_groups(environment, directory.string())) {
+        throw error(errc::feature_not_supported, "cannot back up a stopped node of a cluster with several Raft groups")
+            .with_detail("Its directory may lack some groups, and those that it has may end at different times.")
+            .with_hint("Call phantomdb_backup() on any running node.");
+    }
     auto const shard = open_at_rest(environment, directory.string());
     return write_backup(*shard, file, progress, since);
 }
@@ -265,9 +276,34 @@ struct problem_counter {
     }
 };
 
+/// Checks the stores and logs of a stopped node's other Raft groups. cluster/groups/replica_host.hpp has their places.
+void check_group_files(env::posix& environment, std::string const& directory, problem_counter& to) {
+    cluster::node_file const node = cluster::load_node_file(environment, directory).value();
+    for (auto const& [group, id] : node.replicas) {
+        std::string const replica =
+            env::join(directory, "groups/" + std::to_string(group) + '/' + std::to_string(id >> 32));
+        std::string const log = cluster::log_of_node(replica), store = env::join(replica, "store");
+        if (!environment.exists(log) || !environment.exists(store)) {
+            to.tell(replica, "the files of Raft group " + std::to_string(group) + " are missing");
+            continue;
+        }
+        try {
+            storage::verify_log(environment, log, to.of_files("log"));
+            storage::database_store(environment, store, streaming_options()).verify(to.of_files("files"));
+        } catch (error const& failure) {
+            if (failure.code != errc::data_corrupted) throw;
+            to.tell(replica, failure.message);
+        }
+    }
+}
+
 void check_content(mvcc::local_shard const& shard, exec::stored_catalog const& catalog, problem_counter& to) {
     exec::sql_view view;
-    auto const as_of_view = catalog.pair_with_snapshot(nullptr, [&] { view = shard.view(); });
+    exec::stored_catalog::shared as_of_view;
+    mvcc::take_consistent_snapshot([&] {
+        as_of_view = catalog.pair_with_snapshot(nullptr, [&] { view = shard.view(); });
+        return view.base();
+    });
     exec::consistency_report report;
     report.on_finding = [&](std::string const& object, std::string const& problem) { to.tell(object, problem); };
     if (to.report.progress) report.on_progress = to.report.progress;
@@ -293,6 +329,7 @@ std::uint64_t check_database(mvcc::local_shard const& shard, exec::stored_catalo
                              check_report const& report) {
     problem_counter to{report};
     shard.verify(to.of_files("files"));
+    for (auto const& store : mvcc::other_stores(shard)) store->verify(to.of_files("files"));
     check_content(shard, catalog, to);
     return to.count;
 }
@@ -324,7 +361,9 @@ std::uint64_t check_directory(std::filesystem::path const& directory, check_repo
         exec::stored_catalog const catalog([&] { return shard->begin(); });
         auto const snapshot = shard->newest();
         cluster::placed_rows const* const rows = cluster::placed_rows_of(snapshot);
-        if (rows == nullptr || rows->has_all_here()) check_content(*shard, catalog, to);
+        bool const has_groups = has_raft_groups(environment, path);
+        if (has_groups) check_group_files(environment, path, to);
+        if (!has_groups && (rows == nullptr || rows->has_all_here())) check_content(*shard, catalog, to);
         else if (report.on_remark)
             report.on_remark(path, "some rows are on other nodes, so tables and indexes were not compared");
     } catch (error const& e) {

@@ -256,7 +256,7 @@ void debugger::await_stop() {
 
 /// The lock table cannot find this deadlock: it does not know that the owner waits for the statement.
 bool debugger::waits_for_owner() const {
-    if (owner_.shared.shard->locks().waiting() == 0) return false;
+    if (!monitor::has_lock_waits(owner_.shared)) return false;
     monitor::activity const present(owner_.shared);
     // A session holds locks under several ids, and counts as one. Typed code has no session.
     auto const party_of = [&](std::uint64_t lock_owner) {

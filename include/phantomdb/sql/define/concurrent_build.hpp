@@ -8,12 +8,17 @@
 /// failed build leaves no invalid index behind.
 #pragma once
 
+#include <phantomdb/cluster/groups/row_watch.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/key_watch.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
 
 #include <algorithm>
 #include <chrono>
 #include <list>
+#include <optional>
+#include <span>
 #include <thread>
 
 namespace phantomdb::sql::ddl {
@@ -29,6 +34,10 @@ public:
           layout_(layout),
           index_(index),
           watch_(storage::object_prefix(layout.table->id), storage::object_end(layout.table->id)) {
+        if (session.transaction()->groups() != nullptr) {
+            advance(indexed_);
+            return;
+        }
         auto const paused = session.shared.shard->pause_applying();
         session.transaction()->refresh_snapshot();
         indexed_ = session.transaction()->view();
@@ -87,12 +96,29 @@ private:
         return false;
     }
 
+    /// Sets `newest` to a new snapshot, and returns the keys in which it may differ from the last one.
+    mvcc::key_watch::changes advance(exec::sql_view& newest) {
+        exec::sql_transaction& transaction = *session_.transaction();
+        if (!group_watch_) {
+            auto const paused = session_.shared.shard->pause_applying();
+            newest = transaction.latest_view();
+            if (transaction.groups() == nullptr) return watch_.take();
+        }
+        schema::object_id const table = layout_.table->id;
+        if (!group_watch_)
+            group_watch_.emplace(session_.shared.replicated->groups(), storage::object_prefix(table),
+                                 storage::object_end(table));
+        return group_watch_->advance([&] {
+            mvcc::take_consistent_snapshot([&] { return transaction.refresh_snapshot(), transaction.snapshot(); });
+            newest = transaction.view();
+            return newest.base();
+        });
+    }
+
     /// Returns the number of rows that it has compared.
     std::size_t catch_up() {
-        auto paused = session_.shared.shard->pause_applying();
-        exec::sql_view const newest = session_.transaction()->latest_view();
-        mvcc::key_watch::changes changed = watch_.take();
-        paused.unlock();
+        exec::sql_view newest;
+        mvcc::key_watch::changes changed = advance(newest);
         std::vector<std::string>& keys = changed.keys;
         std::erase_if(keys, [&](std::string const& key) { return changed.from <= key && key < changed.to; });
         std::ranges::sort(keys);
@@ -101,32 +127,49 @@ private:
         // All old entries go first, because rows may have exchanged their unique keys.
         for (bool const adds : {false, true}) {
             exec::sql_view const &source = adds ? newest : indexed_, &other = adds ? indexed_ : newest;
-            auto const visit = [&](storage::slice row) {
+            auto const visit = [&](storage::slice row, bool is_in_other) {
                 session_.cancel.check();
                 ++compared;
-                if (other.get(row.key) == row.value) return;
+                if (is_in_other) return;
                 layout_.decode(row.value, values_, nulls_);
                 if (adds) build_.add(layout_, index_, row.key, {values_.data(), nulls_.data()});
                 else build_.remove(layout_, index_, {row.key, {values_.data(), nulls_.data()}});
                 if (++replaced % 2000 == 0) build_.flush();
             };
-            for (std::string const& key : keys) {
-                if (auto const row = source.get(key)) visit({key, *row});
+            for (std::size_t i = 0; i < keys.size(); ++i) {
+                if (group_watch_ && i % fetched_rows == 0) fetch(std::span(keys).subspan(i), newest);
+                if (auto const row = source.get(keys[i])) visit({keys[i], *row}, other.get(keys[i]) == *row);
             }
             if (changed.to.empty()) continue;
-            auto scan = source.scan(changed.from, changed.to);
-            for (storage::slice row; scan.next(row);) visit(row);
+            auto scan = source.scan(changed.from, changed.to), other_scan = other.scan(changed.from, changed.to);
+            storage::slice twin;
+            bool has_twin = other_scan.next(twin);
+            for (storage::slice row; scan.next(row);) {
+                while (has_twin && twin.key < row.key) has_twin = other_scan.next(twin);
+                visit(row, has_twin && twin.key == row.key && twin.value == row.value);
+            }
         }
         indexed_ = newest;
         build_.flush();
         return compared;
     }
 
+    /// Brings the first rows into the caches of both snapshots, with one call to each Raft group.
+    void fetch(std::span<std::string const> keys, exec::sql_view const& newest) const {
+        keys = keys.first(std::min(keys.size(), fetched_rows));
+        std::vector<std::string_view> const wanted(keys.begin(), keys.end());
+        std::vector<std::optional<storage::stored_value>> rows(wanted.size());
+        for (exec::sql_view const* const view : {&indexed_, &newest}) view->base().get_many(wanted, rows);
+    }
+
+    static constexpr std::size_t fetched_rows = 256;
+
     session_context& session_;
     index_build& build_;
     schema::table_layout const& layout_;
     std::size_t index_;
     mvcc::key_watch watch_;
+    std::optional<cluster::row_watch> group_watch_;  // It replaces `watch_` once there are several Raft groups.
     exec::sql_view indexed_;
     milliseconds waited_{0};
     std::vector<datum> values_;

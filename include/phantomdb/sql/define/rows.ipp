@@ -115,7 +115,9 @@ void fill_index(session_context& session, schema::table_descriptor const& table,
     require_newest_rows(session, table.id);
     auto layout = session.layouts.of(session.catalog().table(table.id));
     work_report report(session, maintenance_work::kind::create_index, table.id, table.indexes[index].id);
-    index_build build(session, table.indexes[index], estimated_rows(session, table.id), is_new);
+    // Entries that are committed ahead would go to the root group. A staged commit takes them to their own groups.
+    bool const is_placed = session.transaction()->has_written(cluster::object_rule_key(table.indexes[index].id));
+    index_build build(session, table.indexes[index], estimated_rows(session, table.id), is_new && !is_placed);
     bool const is_unchecked = write_entries(session, *layout, index, build, report);
     build.finish();
     if (!is_unchecked || !table.indexes[index].is_exclusion()) return;

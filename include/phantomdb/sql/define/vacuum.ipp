@@ -1,4 +1,5 @@
 #include <phantomdb/instance/settings.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/partitions.hpp>
@@ -92,6 +93,12 @@ struct vacuum_state {
     vacuum_state(session_core& session, schema::object_id table) : store(session.shared.shard->store_statistics()) {
         auto const& shard = *session.shared.shard;
         old_versions = session.shared.usage.dead_rows(table, shard.view().base().buried(table), shard.checkpoints());
+        for (auto const& other : mvcc::other_stores(shard)) {
+            storage::store_statistics const files = other->store_statistics();
+            store.file_bytes += files.file_bytes;
+            store.free_bytes += files.free_bytes;
+            store.written_bytes += files.written_bytes;
+        }
     }
 };
 
@@ -117,14 +124,18 @@ void vacuum_table(session_core& session, std::shared_ptr<schema::table_descripto
         say("vacuuming \"" + shown + "\"");
         using kind = maintenance_work::kind;
         work_report report(session, how.full ? kind::vacuum_full : kind::vacuum, table.id);
-        auto& shard = *session.shared.shard;
+        auto const reclaim = [&](schema::object_id object) {
+            mvcc::try_reclaim(*session.shared.shard, object, how.full, report.progress());
+            for (auto const& store : mvcc::other_stores(*session.shared.shard))
+                mvcc::try_reclaim(*store, object, how.full, report.progress());
+        };
         vacuum_state const before(session, table.id);
-        mvcc::try_reclaim(shard, table.id, how.full, report.progress());
+        reclaim(table.id);
         for (auto const& index : table.indexes) {
             if (index.primary) continue;
             report.next_index(index.id);
             if (index.is_search()) session.shared.engine.packing.pack(table.id, index, [&] { session.cancel.check(); });
-            mvcc::try_reclaim(shard, index.id, how.full, report.progress());
+            reclaim(index.id);
         }
         session.shared.usage.vacuumed(table.id, session.clock());
         if (how.verbose) {
@@ -197,7 +208,7 @@ std::string run_vacuum(session_core& session, ast node, std::string_view text) {
         if (table->id >= schema::first_user_id) vacuum_table(session, table, how);
     }
     // What the log and old checkpoints hold goes with a new checkpoint.
-    if (how.full) session.shared.shard->checkpoint();
+    if (how.full) mvcc::checkpoint_all(*session.shared.shard);
     return how.vacuum ? "VACUUM" : "ANALYZE";
 }
 

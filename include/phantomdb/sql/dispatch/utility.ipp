@@ -1,5 +1,6 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/instance/setting_groups.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/schema/inheritance.hpp>
 #include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/bind/types.hpp>
@@ -466,7 +467,7 @@ std::string run_checkpoint(session_core& session, ast /*node*/) {
         throw error(errc::insufficient_privilege,
                     "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
     }
-    session.shared.shard->checkpoint();
+    mvcc::checkpoint_all(*session.shared.shard);
     return "CHECKPOINT";
 }
 

@@ -71,11 +71,14 @@ public:
     /// Null for a transaction of typed code.
     session_row const* session_of(std::uint64_t lock_owner) const;
     /// The rows of pg_locks. O(locks held).
-    std::vector<lock_row> locks(mvcc::lock_table const& table) const;
+    std::vector<lock_row> locks(mvcc::local_shard& root) const;
 
 private:
     std::map<std::uint64_t, std::int32_t> by_transaction_;
 };
+
+/// Returns whether a transaction waits for a lock in a Raft group that this node leads, or on a single server.
+bool has_lock_waits(instance::shared_state& shared);
 
 /// Brings the statistics of statements up to date.
 void collect_runs(instance::shared_state& shared);

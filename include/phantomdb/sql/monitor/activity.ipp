@@ -2,10 +2,12 @@
 #pragma once
 
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
+#include <algorithm>
 #include <set>
 #include <tuple>
 
@@ -43,7 +45,33 @@ std::string_view lock_target::mode_name(mvcc::lock_mode mode) const {
     return "AccessExclusiveLock";
 }
 
-activity::activity(instance::shared_state& shared) : waits(shared.shard->locks().waits()) {
+namespace {
+
+/// Turns a lock owner of another Raft group into the ID of this node's transaction, or into one that none has.
+std::uint64_t owner_on_this_node(std::uint64_t owner) { return owner ^ mvcc::local_owner_bit; }
+
+std::vector<mvcc::lock_table::queued_request> waits_in_all_groups(mvcc::local_shard& root) {
+    auto waits = root.locks().waits();
+    for (auto const& store : mvcc::other_stores(root)) {
+        for (auto& request : store->locks().waits()) {
+            request.transaction = owner_on_this_node(request.transaction);
+            for (auto& blocker : request.blockers) blocker.transaction = owner_on_this_node(blocker.transaction);
+            waits.push_back(std::move(request));
+        }
+    }
+    std::ranges::sort(waits, {}, &mvcc::lock_table::queued_request::since);
+    return waits;
+}
+
+}  // namespace
+
+bool has_lock_waits(instance::shared_state& shared) {
+    return shared.shard->locks().waiting() > 0 ||
+           std::ranges::any_of(mvcc::other_stores(*shared.shard),
+                               [](auto const& store) { return store->locks().waiting() > 0; });
+}
+
+activity::activity(instance::shared_state& shared) : waits(waits_in_all_groups(*shared.shard)) {
     {
         std::lock_guard const hold(shared.sessions_mutex);
         for (auto const& [pid, entry] : shared.sessions) {
@@ -84,7 +112,7 @@ session_row const* activity::session_of(std::uint64_t lock_owner) const {
     return row == sessions.end() ? nullptr : &row->second;
 }
 
-std::vector<lock_row> activity::locks(mvcc::lock_table const& table) const {
+std::vector<lock_row> activity::locks(mvcc::local_shard& root) const {
     std::vector<lock_row> rows;
     std::set<std::string_view> wanted;
     for (auto const& request : waits) {
@@ -92,10 +120,17 @@ std::vector<lock_row> activity::locks(mvcc::lock_table const& table) const {
         rows.push_back(
             {lock_target(request.key), request.transaction, request.mode, moment_at(unix_ns(request.since))});
     }
-    table.for_each_held([&](std::uint64_t owner, std::string_view key, mvcc::lock_mode mode) {
+    auto const add = [&](std::uint64_t owner, std::string_view key, mvcc::lock_mode mode) {
         lock_target const target(key);
-        if (target.type != "tuple" || wanted.contains(key)) rows.push_back({target, owner, mode});
-    });
+        bool const is_common = target.type == "tuple" || storage::object_of(key) == schema::group_records_id;
+        if (!is_common || wanted.contains(key)) rows.push_back({target, owner, mode});
+    };
+    root.locks().for_each_held(add);
+    for (auto const& store : mvcc::other_stores(root)) {
+        store->locks().for_each_held([&](std::uint64_t owner, std::string_view key, mvcc::lock_mode mode) {
+            add(owner_on_this_node(owner), key, mode);
+        });
+    }
     return rows;
 }
 

@@ -115,7 +115,7 @@ void add_database_metrics(metric_families& out, readings const& now, schema::dat
 
 void add_lock_metrics(metric_families& out, readings const& now, system_rows const& rows) {
     std::map<std::pair<schema::object_id, std::string_view>, std::size_t> counts;
-    for (lock_row const& lock : now.present.locks(rows.session.shared.shard->locks())) {
+    for (lock_row const& lock : now.present.locks(*rows.session.shared.shard)) {
         if (auto const* const holder = now.present.session_of(lock.owner))
             ++counts[{holder->database, lock.target.mode_name(lock.mode)}];
     }

@@ -69,7 +69,7 @@ history_point history_gauges(readings const& now) {
 
 std::chrono::milliseconds sampler::step() {
     using namespace std::chrono_literals;
-    bool const has_waiters = shared_.shard->locks().waiting() > 0;
+    bool const has_waiters = has_lock_waits(shared_);
     if (has_waiters) follow_lock_waits();
     if (auto const time = clock::now(); time >= next_sample_) {
         next_sample_ = std::max(next_sample_ + 1s, time + 500ms);

@@ -100,7 +100,7 @@ void fill_sessions(system_rows& rows) {
 void fill_locks(system_rows& rows) {
     activity const present(rows.session.shared);
     session_row const nobody{};
-    for (lock_row const& lock : present.locks(rows.session.shared.shard->locks())) {
+    for (lock_row const& lock : present.locks(*rows.session.shared.shard)) {
         session_row const* const known = present.session_of(lock.owner);
         session_row const& holder = known ? *known : nobody;
         auto const object = locked_object_cells(rows.catalog, lock.target);
@@ -124,7 +124,7 @@ void fill_progress(system_rows& rows) {
 }
 
 void fill_blocking(system_rows& rows) {
-    if (rows.session.shared.shard->locks().waiting() == 0) return;  // pg_blocking_pids asks for each session
+    if (!has_lock_waits(rows.session.shared)) return;  // pg_blocking_pids asks for each session
     activity const present(rows.session.shared);
     auto const row_of = [&](std::uint64_t owner) {
         session_row const* const row = present.session_of(owner);

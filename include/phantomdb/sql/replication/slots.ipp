@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
 
 #include <fmt/format.h>
@@ -175,8 +176,11 @@ exported_snapshot create_slot(session_core& session, std::string const& name, st
     active_slot const claim(session, name);
     exported_snapshot start;
     start.database = session.database;
-    start.catalog =
-        session.shared.catalog.pair_with_snapshot(nullptr, [&] { start.view = session.shared.engine.view(); });
+    mvcc::take_consistent_snapshot([&] {
+        start.catalog =
+            session.shared.catalog.pair_with_snapshot(nullptr, [&] { start.view = session.shared.engine.view(); });
+        return start.view.base();
+    });
     commit_new_slot(session, transaction, name, {session.database, exec::end_lsn(start.view), is_temporary});
     return start;
 }
