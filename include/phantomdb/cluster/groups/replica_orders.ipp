@@ -45,6 +45,37 @@ bool has_feed_keys(storage::write_batch const& batch) {
     return is_stamped;
 }
 
+/// Index entries and erased spans have no locks of their own. The lock that orders their writers may lie in a group that
+/// got an outcome before this one did. So a commit waits for the outcomes of the prepared ones that write its keys.
+void await_earlier_writers(group_history const& history, storage::write_batch const& batch,
+                           storage::lsn_type stored_position, std::chrono::milliseconds patience,
+                           mvcc::interrupt const* cancel) {
+    // A recovery may have found a prepare in the store before the history has it.
+    if (!history.await_position(stored_position, patience, [] { return false; }))
+        throw mvcc::lock_table::leadership_lost();
+    group_moment const newest = history.newest();
+    if (newest.prepared.empty()) return;
+
+    std::vector<wanted_keys> written(1);
+    auto const on_key = [&](std::string_view key, auto&&...) {
+        if (is_user_key(key)) written.front().keys.emplace_back(key);
+    };
+    auto const on_span = [&](std::string_view from, std::string_view to) {
+        written.push_back({{}, key_range(from, to)});
+    };
+    batch.for_each(on_key, on_key, on_span);
+    mvcc::staging::for_each_staged_range(batch, on_span);
+    std::ranges::sort(written.front().keys);
+    auto const overlaps = [&](storage::write_batch const& writes) {
+        return std::ranges::any_of(written, [&](wanted_keys const& keys) { return keys.overlaps(writes); });
+    };
+    try {
+        history.late_commits(newest, newest_time, overlaps, cancel);
+    } catch (not_served_here const&) {
+        throw mvcc::lock_table::leadership_lost();
+    }
+}
+
 }  // namespace
 
 std::string group_replica::answer(std::string_view question, std::uint64_t epoch) {
@@ -190,7 +221,18 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
                                  true,
                                  caller.epoch,
                                  order.is_stamped};
-    if (!order.participants.empty()) return prepare(caller, order, std::move(request));
+    if (group_ != root_group)  // The root group gets each outcome first.
+        await_earlier_writers(history_, request.batch, shard().stored().lsn(), node_.limits().patience, caller.cancel);
+    if (!order.participants.empty()) {
+        std::size_t const mark = caller.owner->locks();
+        try {
+            return prepare(caller, order, std::move(request));
+        } catch (...) {
+            // A transaction on this node keeps its owner while it asks for the refusal, which needs the record's lock.
+            if (caller.owner != nullptr) shard().locks().release_since(*caller.owner, mark);
+            throw;
+        }
+    }
     storage::lsn_type lsn = 0;
     auto const commit = [&] {
         if (!caller.mark.empty()) request.batch.erase(caller.mark);
