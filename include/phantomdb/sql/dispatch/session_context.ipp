@@ -39,7 +39,7 @@ error session_context::refuse_writing(std::string message) const {
 exec::sql_transaction session_context::begin_apart(mvcc::transaction_options how) const {
     // A hand-over waits for a transaction that writes here, so that one must not wait for the hand-over.
     bool const writes_here =
-        transaction() && transaction()->is_active() && !transaction()->is_remote() && transaction()->locks() > 0;
+        transaction() && transaction()->is_active() && !transaction()->is_remote() && transaction()->root_locks() > 0;
     if (writes_here) transaction()->require_own_epoch();
     how.may_be_remote = serves && !writes_here;
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
