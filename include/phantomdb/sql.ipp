@@ -435,6 +435,7 @@
 #include <phantomdb/sql/session/notifications.ipp>
 #include <phantomdb/sql/session/portal_rows.ipp>
 #include <phantomdb/sql/session/reader_barriers.ipp>
+#include <phantomdb/sql/session/stale_reads.ipp>
 #include <phantomdb/sql/session/statement_cache.ipp>
 #include <phantomdb/sql/session/statement_text.ipp>
 #include <phantomdb/sql/session/transaction_outcome.ipp>

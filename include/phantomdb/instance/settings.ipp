@@ -633,7 +633,7 @@ void session_settings::apply(std::string const& key, held const& what) {
     } else if (key == "synchronous_commit") {
         active_.synchronous_commit = now != "off";
     } else if (key == "phantomdb.read_consistency") {
-        active_.reads_locally = now == "local";
+        active_.reads_locally = now != "linearizable";
     } else if (key == "phantomdb.spread_queries") {
         active_.spreads_queries = now == "on";
     } else if (key == "phantomdb.on_follower") {

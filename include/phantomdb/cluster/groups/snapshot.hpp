@@ -64,6 +64,8 @@ public:
     /// If the first table that it reads is not placed, it reads the root snapshot as it is, and asks no leader. Reads
     /// of placed tables then throw `object_not_in_prerequisite_state`.
     void prefer_root_snapshot() const { prefers_root_ = true; }
+    /// Reads this node's replicas as they are, which may show only a part of a transaction.
+    void read_own_replicas() const;
 
     /// Returns whether it has a time, or has read a group without one.
     bool is_bound() const;
@@ -74,6 +76,7 @@ public:
     /// Returns the map by which it reads. It gets the time if it needs one.
     std::shared_ptr<group_map const> map() const;
     std::uint64_t schema_version() const;
+    group_node& node() const { return node_; }
     std::map<group_id, group_reads> reads() const;
     /// Returns the group in which it reads `key`, and its position there. It binds that group if need be.
     std::pair<group_id, storage::lsn_type> position_of(std::string_view key) const;
@@ -98,7 +101,7 @@ public:
     routed_rows const* stored_rows() const override { return nullptr; }
 
 private:
-    enum class read_mode : std::uint8_t { at_time, one_group, attempt, newest };
+    enum class read_mode : std::uint8_t { at_time, one_group, attempt, newest, own_replicas };
     struct binding {
         storage::lsn_type position = 0, barrier = 0;
         std::shared_ptr<group_replica> replica;  // It is null unless this node has the state.

@@ -10,6 +10,19 @@
 
 namespace phantomdb::cluster {
 
+void group_snapshot::read_own_replicas() const {
+    mode_ = read_mode::own_replicas;
+    map_ = std::make_shared<group_map const>(group_map::read(root_));
+    only_group_ = root_group;  // It never gets a time.
+    for (auto const& replica : node_.replicas()) {
+        group_moment moment =
+            replica->group() == root_group ? group_moment{root_, {}, {}, root_.lsn()} : replica->history().newest();
+        moment.prepared.clear();  // Their outcomes may never come.
+        storage::lsn_type const position = moment.position;
+        install(replica->group(), replica, {std::move(moment), newest_time, position});
+    }
+}
+
 std::vector<read_result> group_snapshot::read_all(request_list& requests) const {
     // The requests to other nodes leave first, so that all groups work at once.
     std::vector<std::optional<pending_call>> calls(requests.size());
@@ -106,6 +119,12 @@ void group_snapshot::refuse_outdated(group_id group, read_result const& result) 
         if (!result.is_moved) return;
         throw error(errc::internal_error,
                     "Raft group " + std::to_string(group) + " does not own a shard that the map gives it");
+    }
+    if (mode_ == read_mode::own_replicas) {
+        if (!result.is_moved) return;
+        throw error(errc::object_not_in_prerequisite_state,
+                    "this node's replica of Raft group " + std::to_string(group) + " lacks a shard of the table")
+            .with_hint("Read the table on another node.");
     }
     if (mode_ != read_mode::newest) {
         if (result.is_moved || result.schema_version != schema_version()) throw mvcc::statement_restart();

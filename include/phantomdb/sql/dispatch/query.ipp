@@ -3,20 +3,19 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
-#include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>
 #include <phantomdb/sql/dispatch/short_path.hpp>
 #include <phantomdb/sql/documents/shapes.hpp>
 #include <phantomdb/sql/large_objects/functions.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
-#include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/kept_rows.hpp>
 #include <phantomdb/sql/session/nested_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/sql/session/stale_reads.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
 #include <phantomdb/sql/session/worker_quotas.hpp>
 
@@ -172,41 +171,18 @@ bool reads_rows(compiled_query const& query) {
     });
 }
 
-/// Returns null unless the query may read this node's replica of the root group as it is, without a time.
+/// Returns null if the query needs its snapshot in the ordinary way.
 [[gnu::noinline]] std::shared_ptr<compiled_query const> compile_for_stale_read(session_core& session,
                                                                                prepared_statement const& prepared) {
-    cluster::group_node& node = session.shared.replicated->groups();
-    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
-    // Later statements of the transaction may need other groups, so it prefers a time.
-    if (keeps_snapshot && session.statement_ran) return nullptr;
-    if (keeps_snapshot && node.has_leader(cluster::root_group)) {
-        if (session.settings.active().reads_locally) session.see_group(true);
-        return nullptr;
-    }
-    if (session.transaction()->locks() > 0 || session.transaction()->has_writes()) return nullptr;
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);
     } catch (error const&) {
         return nullptr;  // The ordinary way reports it.
     }
-    if (!query || !query->bound.read_only || writes_by_functions(*query) || !query->bound.calls.empty()) return nullptr;
-    if (!keeps_snapshot && !reads_group(*query)) return query;
-    auto const map = node.map();
-    auto const is_placed = [&](auto const& table) {
-        auto const has_rule = [&](auto const& object) { return map->rule_of(object->id) != nullptr; };
-        return table != nullptr &&
-               (has_rule(table) || (table->is_partitioned() &&
-                                    std::ranges::any_of(schema::partitions_of(session.catalog(), *table), has_rule)));
-    };
-    if (std::ranges::any_of(query->bound.tables, is_placed)) return nullptr;
-
-    std::uint64_t const version = session.catalog().version();
-    session.await_group();
-    keeps_snapshot ? session.take_first_snapshot() : session.start_statement();
-    if (session.catalog().version() != version) return compile_for_stale_read(session, prepared);
-    cluster::group_snapshot::of(session.transaction()->snapshot())->prefer_root_snapshot();
-    return query;
+    if (!query || !query->bound.read_only || writes_by_functions(*query)) return nullptr;
+    if (session.level == mvcc::isolation::read_committed && !reads_group(*query)) return query;
+    return take_stale_snapshot(session, *query) ? compile(session, prepared) : nullptr;
 }
 
 /// `compile`, with the catalog and the snapshot that the session may see.
@@ -214,8 +190,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
                                                         assurance& how, bool may_be_short) {
     how = assurance::given;
     if (!session.shared.replica || session.routines.is_in_index) return compile(session, prepared);
-    if (session.shared.shard->router() != nullptr &&
-        (session.settings.active().reads_locally || session.settings.active().max_staleness_ms > 0)) {
+    if (allows_stale_groups(session)) {
         if (auto query = compile_for_stale_read(session, prepared)) return query;
     }
     if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);

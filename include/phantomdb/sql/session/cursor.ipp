@@ -1,6 +1,7 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/sql/session/stale_reads.hpp>
 #include <phantomdb/value/record.hpp>
 
 #include <algorithm>
@@ -79,7 +80,7 @@ std::shared_ptr<portal_rows> start_lazy_query(session_core& session, prepared_st
     auto const alarm = session.limit_time();
     if (has_effects) return open_with_side_effects(session, prepared, parameters, way);
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
-    if (keeps_snapshot ? !session.statement_ran : !query->tables.empty()) session.see_group();
+    if (keeps_snapshot ? !session.statement_ran : !query->tables.empty()) see_group_or_replica(session, *query);
     await_locked_tables(session, *query);
     query = compile(session, prepared);  // the snapshot may have brought a newer catalog
     return lazy_query::is_possible(*query) ? open_lazily(session, prepared, query, parameters, way) : nullptr;

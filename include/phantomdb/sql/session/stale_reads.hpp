@@ -1,0 +1,26 @@
+/// @file Defines how `phantomdb.read_consistency` and `phantomdb.max_staleness` work with several Raft groups.
+///
+/// Only the oracle can give a time at which all groups agree. So a stale read is possible only for the tables of the
+/// root group, and others are read as they are now. `salvage` gives up that agreement, to rescue data without a majority.
+#pragma once
+
+#include <phantomdb/sql/session/compiled_query.hpp>
+#include <phantomdb/sql/session/core.hpp>
+
+namespace phantomdb::sql {
+
+inline bool allows_stale_groups(session_core const& session) {
+    return session.shared.shard->router() != nullptr &&
+           (session.settings.active().reads_locally || session.settings.active().max_staleness_ms > 0);
+}
+
+/// Gives the session the snapshot for a query that writes nothing, unless it returns false. The catalog may be newer
+/// afterwards. Requires `allows_stale_groups`.
+bool take_stale_snapshot(session_core& session, compiled_query const& query);
+
+/// Takes the snapshot for a query that writes nothing, in any cluster.
+inline void see_group_or_replica(session_core& session, compiled_query const& query) {
+    if (!allows_stale_groups(session) || !take_stale_snapshot(session, query)) session.see_group();
+}
+
+}  // namespace phantomdb::sql
