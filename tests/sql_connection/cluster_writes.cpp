@@ -1,6 +1,7 @@
 /// @file Tests typed writes on the followers of a cluster of programs, and across changes of leader.
 #include <phantomdb/database/saga.hpp>
 #include <phantomdb/database/watch.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
 
 #include <sys/wait.h>
 #include <unistd.h>
@@ -232,6 +233,48 @@ TEST_CASE("typed writes work on followers") {
     auto const runner = pdb::run_saga<ordering>(cluster.nodes.at(cluster.leader()));
     starter.start({"paid"}, {.key = "second"});
     CHECK(starter.wait("second", 1min).value().status == pdb::saga_status::done);
+    CHECK(there.find<accounts>(1).value().balance == 1);
+    CHECK(pdb::check(here).empty());
+}
+
+TEST_CASE("typed transactions work with several Raft groups") {
+    three_programs cluster;
+    cluster.open_all();
+    bank_database &here = cluster.nodes.at(cluster.follower(0)), &there = cluster.nodes.at(cluster.follower(1));
+    pdb::connection(here).run("select phantom.set_goal('groups', '3')");
+    REQUIRE(comes_true(
+        [&] { return text_of_query(here, "select count(*) from phantom.groups where state = 'ready'") == "3"; }));
+    pdb::connection(here).run("drop table accounts; create table accounts (id int primary key, balance int not null)");
+    here.insert(accounts_from(1000, 30));
+    CHECK(text_of_query(here, "select count(distinct phantom.shard_of('accounts', id)) >= 3 from accounts") == "true");
+
+    // A snapshot begins with its transaction, and not with the first read.
+    auto reader = here.begin(isolation::repeatable_read);
+    there.update(account{1000, 1});
+    CHECK(reader.find<accounts>(1000).value().balance == 0);
+    CHECK(here.find<accounts>(1000).value().balance == 1);
+    reader.commit();
+
+    auto const& counters = pdb::instance::join(there.shared_directory()).shared().replicated->groups().counters();
+    std::uint64_t const two_phase_commits = counters.two_phase_commits;
+    for (int id = 1000; id < 1030; ++id) CHECK(there.update(account{id, 2}));
+    CHECK(counters.two_phase_commits == two_phase_commits);
+
+    // The write must get the new index, although it has begun before it had the table's lock.
+    pdb::connection definer(here);
+    definer.run("begin; create index on accounts (balance)");
+    auto waiting = std::async(std::launch::async, [&] { return there.update(account{1000, 7}); });
+    CHECK(waiting.wait_for(200ms) == std::future_status::timeout);
+    definer.run("commit");
+    CHECK(waiting.get());
+
+    here.insert(account{1, 0});
+    check_batched_locks(here, there);
+    check_isolation(here, there);
+    check_sql_and_savepoints(here, there);
+    auto const runner = pdb::run_saga<ordering>(cluster.nodes.at(cluster.leader()));
+    pdb::run_saga<ordering>(here).start({"paid"}, {.key = "first"});
+    CHECK(runner.wait("first", 1min).value().status == pdb::saga_status::done);
     CHECK(there.find<accounts>(1).value().balance == 1);
     CHECK(pdb::check(here).empty());
 }

@@ -1,6 +1,6 @@
 """Servers for tests and benchmarks, on free loopback ports. They end with the thread that has started them, however that ends."""
 
-from .phantomd import STEADY, Phantomd, cluster, peers
+from .phantomd import STEADY, Phantomd, cluster, peers, use_groups
 from .ports import free_port, reserve
 from .postgres import POSTGRES_15, Postgres
 from .process import Server, ending_all, restart_on_request, running
@@ -18,4 +18,5 @@ __all__ = [
     "reserve",
     "restart_on_request",
     "running",
+    "use_groups",
 ]

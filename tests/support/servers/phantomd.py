@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import os
 import pathlib
 import signal
+import subprocess
+import time
 from collections.abc import Sequence
 
 from .ports import free_port
@@ -47,9 +50,25 @@ def peers() -> str:
 
 
 def cluster(program: str | pathlib.Path, folder: pathlib.Path, *options: str, fsync: bool = False) -> list[Phantomd]:
-    """Three nodes in `folder`/node1 to node3, ready for clients."""
+    """Three nodes in `folder`/node1 to node3, ready for clients. PHANTOMDB_TEST_GROUPS gives them so many Raft groups."""
     shared = "--peers", peers(), *options
     nodes = [Phantomd(program, folder / f"node{number}", "--node-id", str(number), *shared, fsync=fsync) for number in NODES]
     for node in nodes:
         node.wait_until_ready()
+    if groups := os.environ.get("PHANTOMDB_TEST_GROUPS"):
+        use_groups(nodes[0], int(groups))
     return nodes
+
+
+def use_groups(node: Phantomd, count: int) -> None:
+    """Returns once `count` Raft groups are ready, over which every new table is then hashed. It needs psql."""
+    command = ["psql", "-XAtq", f"postgresql://postgres@127.0.0.1:{node.port}/postgres", "-c", "set phantomdb.on_follower = serve"]
+    deadline = time.monotonic() + 100
+    for query, wanted in (
+        (f"select count(*) from phantom.set_goal('groups', '{count}')", 1),
+        ("select count(*) from phantom.groups where raft_group > 0 and state = 'ready'", count),
+    ):
+        while (answer := subprocess.run([*command, "-c", query], capture_output=True, text=True, check=False)).stdout != f"{wanted}\n":
+            if time.monotonic() > deadline:
+                raise TimeoutError(f"the Raft groups do not become ready: {answer.stdout} {answer.stderr}")
+            time.sleep(0.05)
