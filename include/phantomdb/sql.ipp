@@ -441,7 +441,9 @@
 #include <phantomdb/sql/session/transaction_outcome.ipp>
 #include <phantomdb/sql/shards/balancer.ipp>
 #include <phantomdb/sql/shards/cluster_goals.ipp>
+#include <phantomdb/sql/shards/cluster_starter.ipp>
 #include <phantomdb/sql/shards/commands.ipp>
+#include <phantomdb/sql/shards/founding.ipp>
 #include <phantomdb/sql/shards/group_places.ipp>
 #include <phantomdb/sql/shards/group_requests.ipp>
 #include <phantomdb/sql/shards/group_steward.ipp>

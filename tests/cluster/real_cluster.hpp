@@ -248,6 +248,7 @@ private:
         if (apart) say("--socket-dir", folder_.path().string());
         say("--port-file", folder_ / ("port" + number));
         say("--node-id", number);
+        say("--set", "phantomdb.on_follower=redirect");  // `more` can override it.
         say("--cluster-listen", ways_->address(n.number));
         if (n.joins.empty()) {
             std::string peers;

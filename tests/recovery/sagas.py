@@ -276,7 +276,7 @@ class Kills(Case):
     nodes: list[Node]
 
     def begin(self, is_cluster: bool) -> None:
-        self.nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY) if is_cluster else [Node(PHANTOMD, self.folder / "one")]
+        self.nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY, *servers.REDIRECT) if is_cluster else [Node(PHANTOMD, self.folder / "one")]
         self.node = self.leader(self.nodes)
         self.sql(TABLES + chain(first_pause="10ms"))
 

@@ -121,7 +121,7 @@ class TwoPhase(unittest.TestCase):
         self.assertEqual(self.sql(server, "select count(*) from keyed; select count(*) from emptied"), ["7", "3"])
 
     def test_the_next_leader_has_it(self):
-        nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY)
+        nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY, *servers.REDIRECT)
         for node in nodes:
             self.sql(node, "alter system set max_prepared_transactions = 4; select pg_reload_conf()")
         first = self.leader_of(nodes)

@@ -10,9 +10,10 @@
 # replication.remote_rows     reading and writing rows of other nodes, through moves and kills.
 # replication.pipelines       statements of one batch share their calls for such rows.
 # replication.logical         slots, pgoutput and exported snapshots, with PostgreSQL's subscriber, pg_recvlogical and pg_dump.
+# replication.growing         a server or a backup becomes a cluster, online and at a start, with kills; defaults of new clusters.
 # replication.group_transactions   transactions, snapshots and DDL over several Raft groups, through kills; calls of a write.
 # replication.group_features   large and prepared transactions, backups, subscriptions and maintenance with several groups.
-foreach(part IN ITEMS group_features group_transactions feeds subscriptions nodes any_node regions shards remote_rows pipelines spread reservations amounts logical)
+foreach(part IN ITEMS growing group_features group_transactions feeds subscriptions nodes any_node regions shards remote_rows pipelines spread reservations amounts logical)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -193,7 +193,7 @@ class Regions(Stage):
 
     def test_goals_are_transactional_checked_and_durable(self) -> None:
         self.found("eu/a", founders=1, election_ms=100)
-        node, stated = self.nodes[1], "select goal, value, met from phantom.goals where stated"
+        node, stated = self.nodes[1], "select goal, value, met from phantom.goals where stated and goal <> 'groups'"
         self.assertEqual(self.sql(node, f"begin; select from phantom.set_goal('home_region', 'eu'); {stated}; rollback; {stated}"), ["home_region|eu|t"])
         self.assertRegex(psql(node, "select phantom.set_goal('survive', 'zone')").stderr, "WARNING.*cannot be met now\nDETAIL.*3 zones; there are 1")
         self.assertEqual(self.sql(node, "select from phantom.set_goal('replace_after', '400ms'); "

@@ -11,7 +11,9 @@
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/server/node_setup.hpp>
+#include <phantomdb/server/started_cluster.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
+#include <phantomdb/sql/shards/cluster_starter.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
 #include "first_password.hpp"
@@ -39,6 +41,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string>
 #include <system_error>
@@ -183,7 +186,9 @@ void describe(CLI::App& app, command_line& line) {
     app.add_option("--data,-D", line.data, "data directory; created if it does not exist");
     auto* backup = app.add_option("--backup", line.backup,
                                   "back up the data directory to this file, which must not exist, and exit");
-    auto* restore = app.add_option("--restore", line.restore, "create the data directory from this backup, and exit");
+    auto* restore = app.add_option("--restore", line.restore,
+                                   "create the data directory from this backup, and exit; with --node-id and --peers, "
+                                   "for the first node of a new cluster");
     auto* check = app.add_option("--check", line.check, "check the integrity of this data directory, and exit");
     auto const not_empty = [](std::string const& said) { return said.empty() ? "must not be empty" : ""; };
     app.add_option("--since", line.since, "write only what has changed since this earlier backup")->needs(backup);
@@ -323,14 +328,22 @@ void warn_of_vain_settings(command_line const& line, server::event_log& log) {
 }
 
 /// What the command line and the configuration say of a cluster.
-std::optional<cluster::cluster_options> cluster_of(command_line& line) {
-    auto made = server::read_node_options(line.cluster, line.data);
-    if (made && made->clients.empty() && !line.listening.addresses.empty()) {
+std::optional<cluster::cluster_options> cluster_of(command_line const& line) {
+    return cluster::read_cluster_options(server::with_started_cluster(line.cluster, line.data));
+}
+
+std::shared_ptr<cluster::replica_options const> replica_of(cluster::cluster_options member, command_line& line,
+                                                           server::event_log& log) {
+    if (member.clients.empty() && !line.listening.addresses.empty()) {
         auto const first = env::parse_address(line.listening.addresses.front());
         if (first && first->port != 0 && !cluster::detail::is_any_host(first->host))
-            made->clients = env::text_of(*first);
+            member.clients = env::text_of(*first);
     }
-    return made;
+    // A node that cannot take part must not look as if it did.
+    return server::logged_replica(std::move(member), log, [&line] {
+        line.node_failed = true;
+        ::kill(::getpid(), SIGTERM);
+    });
 }
 
 /// Opening replays the log, which can take a while: says so once a second.
@@ -338,10 +351,10 @@ sql::instance open_store(command_line& line, server::event_log& log, server::bac
                          server::http::service& web) {
     sql::instance_options options;
     if (auto member = cluster_of(line)) {
-        // A node that cannot take part must not look as if it did.
-        options.replica = server::logged_replica(std::move(*member), log, [&line] {
-            line.node_failed = true;
-            ::kill(::getpid(), SIGTERM);
+        options.replica = replica_of(std::move(*member), line, log);
+    } else if (!line.fault_seed) {
+        options.starter = std::make_shared<sql::cluster_starter>([&line, &log](std::string_view address) {
+            return replica_of(server::configure_first_node(line.data, address), line, log);
         });
     }
     options.synchronous_commit = line.synchronous_commit;
@@ -522,6 +535,16 @@ int serve(command_line& line, server::event_log& log) {
     return line.node_failed ? 1 : 0;
 }
 
+/// Warns of the options that `task`, which exits without serving, does not use.
+void warn_of_unused_options(CLI::App const& app, std::string_view task, std::set<std::string> const& used) {
+    for (CLI::Option const* const option : app.get_options()) {
+        std::string const name = option->get_name();
+        bool const is_used = name == task || used.contains(name) || used.contains(option->get_group());
+        if (option->count() > 0 && !is_used)
+            std::cerr << "phantomd: warning: " << name << " has no effect with " << task << '\n';
+    }
+}
+
 }  // namespace
 
 int main(int argument_count, char* arguments[]) {
@@ -537,13 +560,22 @@ int main(int argument_count, char* arguments[]) {
     allow_descriptors();
     if (line.ping)
         return ping(line.ping->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *line.ping);
-    if (!line.check.empty()) return check(line.check);
+    if (!line.check.empty()) {
+        warn_of_unused_options(app, "--check", {});
+        return check(line.check);
+    }
     if (line.data.empty()) {
         std::cerr << "phantomd: --data is required\nRun with --help for more information.\n";
         return 1;
     }
-    if (!line.backup.empty()) return backup(line.data, line.backup, line.since);
-    if (!line.restore.empty()) return restore(line.restore, line.data, line.archive, line.until);
+    if (!line.backup.empty()) {
+        warn_of_unused_options(app, "--backup", {"--data", "--since"});
+        return backup(line.data, line.backup, line.since);
+    }
+    if (!line.restore.empty()) {
+        warn_of_unused_options(app, "--restore", {"--data", "--archive", "--until", "Cluster"});
+        return restore(line.restore, line.data, line.archive, line.until, line.cluster);
+    }
     server::event_log log(line.format, line.level);
     try {
         if (line.ends_archiving || !line.archive.empty()) log_archive::choose(line.data, line.archive);

@@ -1,7 +1,9 @@
 #include "maintenance.hpp"
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/cluster/first_node.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/shards/founding.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 #include <phantomdb/value/temporal_text.hpp>
 
@@ -120,11 +122,17 @@ int backup(std::filesystem::path const& data, std::string const& file, std::stri
 }
 
 int restore(std::string const& file, std::filesystem::path const& data, std::string const& archive,
-            std::string const& until) {
+            std::string const& until, cluster::cluster_words const& node) {
     return guarded(1, "", [&](progress_line& progress) {
+        auto const first = cluster::read_cluster_options(node);
+        if (first) cluster::require_first_node(*first);
         auto const facts = sql::restore_directory(file, data, progress.reporter(), target_of(archive, until));
         progress.clear();
         tell_done("restored and verified", facts);
+        if (!first) return 0;
+        sql::convert_to_first_node(data.string(), *first);
+        std::cerr << "the directory belongs to node " << first->node << " of the new cluster \"" << first->name
+                  << "\"; start it with the same cluster options, and the other nodes with empty directories\n";
         return 0;
     });
 }

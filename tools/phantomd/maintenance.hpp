@@ -1,13 +1,16 @@
 /// @file Defines what phantomd does instead of serving: backup, restore, check. Progress goes to standard error.
 #pragma once
 
+#include <phantomdb/cluster/options.hpp>
+
 #include <filesystem>
 #include <string>
 
 /// Exit statuses: 0 done, 1 not done, as said on standard error.
 int backup(std::filesystem::path const& data, std::string const& file, std::string const& since);
+/// With cluster options in `node`, the directory becomes that of a new cluster's first node.
 int restore(std::string const& file, std::filesystem::path const& data, std::string const& archive,
-            std::string const& until);
+            std::string const& until, phantomdb::cluster::cluster_words const& node);
 
 /// Exit statuses: 0 all is well; 1 problems were found, one a line on standard output; 2 it could not be checked.
 int check(std::filesystem::path const& data);

@@ -39,7 +39,7 @@ node_id root_role::identify(storage::lsn_type applied) {
         if (applied > 0 || environment_.exists(env::join(options().directory, "log"))) {
             throw error(errc::object_not_in_prerequisite_state,
                         "directory \"" + options().directory + "\" holds a database that is not replicated")
-                .with_hint("Start a cluster with empty directories, and load into it what phantomsql --dump writes.");
+                .with_hint("Start it as a single server first, or name an empty directory.");
         }
         self_.cluster = said.name;
         self_.node = said.join.empty() ? said.node : next_incarnation(environment_, said.node);
@@ -111,6 +111,11 @@ void root_role::connect(replica_log const& log) {
     // Who has nothing knows where to ask, and not who is there now: it may have been away for long.
     bool const asks = log.empty();
     raft::membership const members = replica_->core().members();
+    // The only member of a new cluster has no leader to wait for.
+    if (members.everyone() == raft::node_set{self_.node} && log.last_index() < log.first_index()) {
+        std::lock_guard const hold(replica_->mutex());
+        replica_->core().campaign();
+    }
     for (auto const& [node, peer] : self_.peers) {
         if (peer.address.empty()) continue;
         if (asks) network_->ask(peer.address);
@@ -168,8 +173,12 @@ std::string root_role::judge_greeting(hello const& said) {
         notice_loss();
         return "this node has lost what it had stored";
     }
-    clients_[said.from] = said.clients;
     bool const founds = said.joins && said.from == number_of(said.from);
+    // This refusal makes it join. Accepted, it could elect a leader of an empty database with others like it.
+    if (auto const& members = replica_->core().members();
+        founds && members.contains(self_.node) && !members.contains(said.from))
+        return "the cluster was founded without node " + std::to_string(said.from) + ", which has to join it";
+    clients_[said.from] = said.clients;
     if (said.joins && !founds) joiners_.insert(said.from);
     known_peer& known = self_.peers[said.from];
     if (known.data != 0 && said.data != 0 && known.data != said.data) {

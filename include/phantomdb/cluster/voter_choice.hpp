@@ -37,7 +37,10 @@ public:
         std::size_t const candidates = count([&](auto const& m) { return fitness_of(m) != fitness::unfit; });
         selection chosen;
         if (candidates < fewest_safe_voters) {
-            chosen = pick(candidates, candidates, fitness::fit);
+            // Two voters need both to commit, so they fail twice as often as one.
+            bool const stays_alone =
+                picture_.goals.avoids_two_voters && count([](auto const& m) { return m.is_voter; }) == 1;
+            chosen = pick(stays_alone ? 1 : candidates, candidates, fitness::fit);
         } else if (!picture_.goals.is_stated()) {
             chosen = pick(size_without_goals(), candidates, fitness::overdue);
         } else {

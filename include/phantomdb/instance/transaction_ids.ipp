@@ -42,9 +42,9 @@ bool is_cluster_node(mvcc::local_shard const& shard) { return !shard.moves_onlin
 }  // namespace
 
 std::uint64_t transaction_ids::id_of(mvcc::local_shard& shard, std::uint64_t number) {
-    if (is_cluster_node(shard)) return number;
     std::unique_lock hold(mutex_);
     if (!epochs_.contains(number >> 32)) {
+        if (is_cluster_node(shard)) return number;  // A server that has become a node keeps the epoch that it had.
         hold.unlock();
         std::uint64_t const epoch = take_id_epoch(shard);
         hold.lock();

@@ -74,6 +74,9 @@ public:
     /// Ends the connection with 57P01, once nothing runs, if it was made to a node that led its cluster and `leads` no more: its
     /// client looks for the new leader then.
     void end_where_deposed(bool leads);
+    /// Does the same for a connection that was made to the leader and has `serve` only by default. The node has been
+    /// without a leader for long, and the client's pool may find one elsewhere.
+    void end_as_cut_off();
     /// Ends the connection with 57P01 if the node drains and the session is between transactions.
     void end_if_shed();
     /// Ends the session if the client has been gone since the call before, so that nothing runs on for nobody. From one thread.
@@ -109,7 +112,8 @@ private:
     message_channel channel_;
     sql::session_options asked_;  ///< for the audit log; has a client's address once the start-up was read
     std::chrono::steady_clock::time_point const opened_ = std::chrono::steady_clock::now();
-    std::atomic<bool> started_{false}, stopping_{false}, needs_leadership_{false}, deposed_{false};
+    std::atomic<bool> started_{false}, stopping_{false}, needs_leadership_{false}, needs_some_leader_{false},
+        deposed_{false};
     bool was_closed_ = false;  ///< at the last `end_if_abandoned`
     std::mutex session_mutex_;
     sql::session* session_ = nullptr;  ///< guarded by `session_mutex_`

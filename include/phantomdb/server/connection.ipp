@@ -90,6 +90,10 @@ void connection::end_where_deposed(bool leads) {
     wire_->stop_reading();  // what runs ends by itself; its commit learns what became of it
 }
 
+void connection::end_as_cut_off() {
+    if (needs_some_leader_ && !deposed_.exchange(true)) wire_->stop_reading();
+}
+
 void connection::end_if_shed() {
     if (is_shed(context_, peer_) && is_at_rest_ && !is_shed_.exchange(true)) wire_->stop_reading();
 }
@@ -362,7 +366,8 @@ void connection::converse(sql::session_options options) {
     protocol.is_replication = options.is_replication;
     sql::session session(context_.store, std::move(options));
     session.set_server_address(local_address_of(*wire_));
-    needs_leadership_ = leads && !session.writes_anywhere();
+    needs_leadership_ = (leads || replica == nullptr) && !session.writes_anywhere();
+    needs_some_leader_ = (leads || replica == nullptr) && sql::has_default_follower_mode(context_.store, session.id());
     std::int32_t cancel_key = 0;
     std::memcpy(&cancel_key, sql::random_bytes(sizeof cancel_key).data(), sizeof cancel_key);
     session_registry::membership const member(context_.sessions, session, cancel_key);

@@ -8,6 +8,7 @@
 #include <phantomdb/server/hand_over.hpp>
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/server/loopback.hpp>
+#include <phantomdb/sql/follower_sessions.hpp>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -61,6 +62,7 @@ struct listener::state {
     asio::signal_set signals{loop};
     asio::steady_timer sweep{loop}, stop_deadline{loop};
     bool was_leaderless = false;  ///< at the last sweep
+    std::chrono::seconds leaderless_for{0};
     std::size_t turned_away = 0;
     std::unordered_map<std::uint64_t, std::unique_ptr<client>> clients;
     std::uint64_t next_client = 0;
@@ -218,11 +220,14 @@ struct listener::state {
             // Where nobody leads, clients would find nobody: an election gets the time of one sweep.
             bool const nobody = replica != nullptr && replica->leader().node == 0;
             bool const is_electing = !std::exchange(was_leaderless, nobody) && nobody;
-            bool const leads = is_electing || (replica != nullptr && replica->takes_writes());
+            bool const leads = is_electing || replica == nullptr || replica->takes_writes();
+            leaderless_for = nobody ? leaderless_for + std::chrono::seconds(1) : std::chrono::seconds(0);
+            bool const is_cut_off = nobody && !is_electing && leaderless_for > sql::cluster_timeout(context.store);
             for (auto& [id, each] : clients) {
                 auto const waiting = each->talk.handshake_time();
                 if (waiting && *waiting > options.login_timeout) each->talk.cut();
                 each->talk.end_where_deposed(leads);
+                if (is_cut_off) each->talk.end_as_cut_off();
                 each->talk.end_if_shed();
                 each->talk.end_if_abandoned();
             }

@@ -14,14 +14,20 @@
 
 namespace phantomdb::server {
 
-/// Completes `words` from the directory's configuration files, and validates them as `read_cluster_options` does.
-inline std::optional<cluster::cluster_options> read_node_options(cluster::cluster_words words,
-                                                                 std::filesystem::path const& directory) {
+/// Completes `words` from the directory's configuration files.
+inline cluster::cluster_words with_configured_words(cluster::cluster_words words,
+                                                    std::filesystem::path const& directory) {
     if (std::filesystem::exists(directory)) {
         auto const settings = sql::configuration(directory.string(), {}).now();
         for (auto const& [name, value] : settings->values) words.in_file(name, value.text);
     }
-    return cluster::read_cluster_options(words);
+    return words;
+}
+
+/// Completes `words` from the directory's configuration files, and validates them as `read_cluster_options` does.
+inline std::optional<cluster::cluster_options> read_node_options(cluster::cluster_words words,
+                                                                 std::filesystem::path const& directory) {
+    return cluster::read_cluster_options(with_configured_words(std::move(words), directory));
 }
 
 /// Returns the options of a replica that writes its events to `log`, which must outlive it. The replica calls

@@ -4,11 +4,14 @@
 #include <phantomdb/sql/instance.hpp>
 
 #include <chrono>
+#include <cstdint>
 
 namespace phantomdb::sql {
 
 /// Whether they are passed on to it (phantomdb.on_follower), where the client says nothing else.
 bool forwards_sessions(instance const& store);
+/// Returns whether nobody has set `phantomdb.on_follower` for a session. Only the session's own thread may call it.
+bool has_default_follower_mode(instance const& store, std::int32_t session);
 /// How long to look for it (phantomdb.cluster_timeout).
 std::chrono::milliseconds cluster_timeout(instance const& store);
 

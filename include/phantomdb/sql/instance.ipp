@@ -1,4 +1,5 @@
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/cluster/first_node.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
@@ -15,6 +16,7 @@
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/shards/founding.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 #include <phantomdb/storage/spill/memory_budget.hpp>
 
@@ -134,9 +136,10 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
     limit_memory(configuration, *shard);
     opened_at = duration_cast<microseconds>(shard->environment().now().time_since_epoch()).count() - from_1970_to_2000;
     engine.let_definitions_change();
+    if (replica || starter) tell_group_rules();
     if (replicated) {
         replicated->keep(engine);
-        tell_group_rules();
+        adopt_cluster_defaults(configuration, shard->view());
     } else {
         try {
             erase_unfinished(shard->begin());
@@ -149,13 +152,14 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
     engine.packing.enable(configuration.value("phantomdb.index_packing") == "on");
 }
 
-/// What typed databases have to heed on a node.
+/// What typed databases have to heed on a node, or on a server that may become one.
 void instance::shared_state::tell_group_rules() {
     engine.group.await_reads = [this] {
+        if (!replica) return;
         replica->wait_for_reads(std::chrono::milliseconds(configuration.number("phantomdb.cluster_timeout")), {}, true);
     };
     engine.group.refuse_writes = [this] {
-        if (!replica->takes_writes()) throw replica->not_the_leader();
+        if (replica && !replica->takes_writes()) throw replica->not_the_leader();
     };
 }
 
@@ -169,9 +173,7 @@ exec::stored_catalog& instance::shared_state::open_catalog(instance_options cons
 std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string const& directory,
                                                                      instance_options const& options) const {
     if (!options.replica) return nullptr;
-    if (!log_archive::folder_of(directory).empty())
-        throw error(errc::feature_not_supported, "the log of a cluster cannot be archived")
-            .with_hint("Start with --no-archive.");
+    refuse_archiving_node(directory);
     cluster::replica_options made = *options.replica;
     made.directory = directory;
     made.on_event = [this, next = made.on_event](cluster::replica_event const& event) {
@@ -198,9 +200,14 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
     std::unique_ptr<cluster::local_shards<storage::database_store>> filter;
     if (replica) {
         filter = std::make_unique<cluster::local_shards<storage::database_store>>([this] { return replica->id(); });
-        how.before_opening = [this] { replica->before_opening(); };
-        how.may_stage = [this] { return replica->outdated_node() == raft::nobody; };
+        how.before_opening = [this, directory] {
+            cluster::remove_local_log(directory);
+            replica->before_opening();
+        };
         how.open_log = [this](storage::lsn_type applied) { return replica->open_log(applied); };
+    }
+    if (replica || options.starter) {
+        how.may_stage = [this] { return !replica || replica->outdated_node() == raft::nobody; };
         how.around_foreign = [this](auto const& changes, auto const& apply) {
             replicated->around_foreign(changes, apply);
         };
@@ -235,8 +242,9 @@ void instance::shared_state::join_group(instance_options const& options) {
         if (options.gives_up && options.gives_up()) {
             throw error(sqlstate{"57P01"}, "stopped while waiting for the cluster");
         }
-        if (replica->takes_writes()) {
+        if (replica->takes_writes() && !shard->view().get(key)) {
             try {
+                commit_founding(*shard, raft::nobody);  // Nodes look for it once they have the catalog.
                 exec::stored_catalog const founding(begin);
                 continue;
             } catch (error const&) {  // it does not lead any more
@@ -364,6 +372,11 @@ bool agrees(instance::shared_state const& there, instance_options const& options
 }  // namespace
 
 std::unique_ptr<data_directory> open_unshared(std::string const& directory, instance_options options) {
+    if (options.replica && holds_single_server(directory)) {
+        cluster::try_listening(options.replica->cluster);
+        if (options.progress) options.progress("becoming the first node of a cluster", 0, 0);
+        convert_to_first_node(directory, options.replica->cluster);
+    }
     try {
         return open_with_sql(directory, options);
     } catch (error const& e) {
@@ -461,6 +474,12 @@ cluster::replica* instance::replica() const { return state_->replica.get(); }
 
 bool forwards_sessions(instance const& store) {
     return store.shared().configuration.value("phantomdb.on_follower") == "forward";
+}
+
+bool has_default_follower_mode(instance const& store, std::int32_t session) {
+    std::lock_guard const hold(store.shared().sessions_mutex);
+    return store.shared().sessions.at(session).core->settings.describe("phantomdb.on_follower").source ==
+           setting_source::built_in;
 }
 
 std::chrono::milliseconds cluster_timeout(instance const& store) {

@@ -7,6 +7,7 @@
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/shards/founding.hpp>
 #include <phantomdb/storage/image.hpp>
 #include <phantomdb/table/consistency.hpp>
 #include <phantomdb/table/feed/restore_history.hpp>
@@ -242,6 +243,7 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
         exec::stored_catalog catalog([&] { return shard->begin(); });
         note_restore(*shard, *catalog.current());
         erase_restored_slots(*shard);
+        erase_former_cluster(*shard);
         if (recovery.until) restored.disabled_subscriptions = disable_subscriptions(*shard, catalog);
         shard->checkpoint();
     }

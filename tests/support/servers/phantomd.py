@@ -14,6 +14,8 @@ from .process import Server
 
 # With these options, a node that stalls for a second on a busy machine causes neither an election nor a read that times out.
 STEADY = "--set", "phantomdb.election_timeout=2000", "--set", "phantomdb.cluster_timeout=60000"
+# Followers refuse writes, as they do by default in clusters that earlier releases have founded.
+REDIRECT = "--set", "phantomdb.on_follower=redirect"
 NODES = (1, 2, 3)
 
 

@@ -131,6 +131,11 @@ inline goal_verdict judge_shard_size(placement_goals const& goals, shard_map con
     return verdict;
 }
 
+inline goal_verdict judge_groups(placement_goals const& goals) {
+    if (!goals.groups) return {"groups", {}};
+    return {"groups", *goals.groups == 0 ? "auto" : std::to_string(*goals.groups), true};
+}
+
 }  // namespace detail
 
 /// One verdict for each goal, stated or not. `bytes` has the sizes of the shards, as far as they are known.
@@ -140,6 +145,7 @@ inline std::vector<goal_verdict> judge_goals(group_picture const& group, shard_m
     detail::judge_spread(group, map, *std::ranges::find(verdicts, "survive", &goal_verdict::name));
     verdicts.push_back(detail::judge_copies(group, map));
     verdicts.push_back(detail::judge_shard_size(group.goals, map, bytes));
+    verdicts.push_back(detail::judge_groups(group.goals));
     return verdicts;
 }
 

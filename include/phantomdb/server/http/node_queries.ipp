@@ -82,7 +82,6 @@ void log_node_failure(event_log& log, sql::monitor::log_subject const& sender, s
 }  // namespace
 
 node_queries::node_queries(sql::instance& store) : store_(store) {
-    if (store_.replica() == nullptr) return;
     sql::answer_node_questions(store_, [this](std::string_view question, mvcc::interrupt const& cancel) {
         return run_here(question, cancel);
     });
@@ -90,7 +89,7 @@ node_queries::node_queries(sql::instance& store) : store_(store) {
 
 node_queries::~node_queries() {
     stop();
-    if (store_.replica() != nullptr) sql::answer_node_questions(store_, nullptr);
+    sql::answer_node_questions(store_, nullptr);
 }
 
 std::string node_queries::run(node_query const& query, std::optional<std::uint64_t> only) {

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/session/temporary_objects.hpp>
+#include <phantomdb/sql/shards/cluster_goals.hpp>
 
 #include <algorithm>
 #include <mutex>
@@ -23,6 +24,11 @@ schema::object_id oldest_superuser(session_core const& session) {
 
 std::string comment_of_claim(cluster::node_id node) {
     return "Temporary objects of a session on node " + std::to_string(node);
+}
+
+/// A single server's schemas have no claim, so in a cluster that began as that server, all later ones need one.
+cluster::node_id first_node_of(session_core const& session) {
+    return session.shared.replica ? read_first_node(session.shared.shard->view()) : raft::nobody;
 }
 
 /// While it lives, neither the session's role nor READ ONLY keeps temporary objects from going.
@@ -76,7 +82,8 @@ schema::schema_descriptor const& temporary_objects::ensure_schema() {
         place.database = session_.database;
         place.name = schema::temporary_schema_name(schema_);
         place.access.owner = oldest_superuser(session_);  // other sessions of the same role get no rights
-        if (session_.serves) place.comment = comment_of_claim(session_.shared.replica->status().self);
+        if (session_.serves || first_node_of(session_) != raft::nobody)
+            place.comment = comment_of_claim(session_.shared.replica->status().self);
         edit.put(std::move(place));
     }
     return *edit.now().schema(schema_);
@@ -167,9 +174,14 @@ bool temporary_objects::is_abandoned(schema::schema_descriptor const& place) con
     }
     cluster::replica const* const replica = session_.shared.replica.get();
     if (replica == nullptr) return true;
-    if (place.comment.empty()) return replica->takes_writes();
+    std::string claim = place.comment;
+    if (claim.empty()) {
+        cluster::node_id const first = first_node_of(session_);
+        if (first == raft::nobody) return replica->takes_writes();
+        claim = comment_of_claim(first);
+    }
     return std::ranges::none_of(replica->status().members, [&](cluster::member_status const& member) {
-        return !member.is_self && place.comment == comment_of_claim(member.node);
+        return !member.is_self && claim == comment_of_claim(member.node);
     });
 }
 

@@ -88,7 +88,10 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     settings.is_superuser = [this] { return is_superuser(); };
     for (auto const& [name, text] : options.settings) settings.set_initial(name, text);
     if (!options.application_name.empty()) settings.set_initial("application_name", options.application_name);
-    outlives_leadership = settings.active().writes_anywhere;
+    // A single server may become the first node of a cluster, where `serve` is the default.
+    outlives_leadership =
+        settings.active().writes_anywhere ||
+        (!shared.replica && settings.describe("phantomdb.on_follower").source == setting_source::built_in);
     look_at_group();
     facts.user = facts.session_user = options.user;
     facts.database = options.database;

@@ -99,7 +99,6 @@ void session_core::adopt(std::shared_ptr<schema::catalog const> newer) {
 
 void session_core::look_at_group() {
     if (!shared.replica) return;
-    bool const followed = follows;
     bool const leads = shared.replica->takes_writes();
     bool const wants_to = settings.active().writes_anywhere || (leads && outlives_leadership) ||
                           (is_attached() && typed_writes_anywhere(shared.engine));
@@ -107,7 +106,12 @@ void session_core::look_at_group() {
     serves = wants_to && !options.is_worker && !is_debugged && (leads || shared.replica->leader_takes_calls());
     follows = !leads && !serves;
     has_led |= leads && !wants_to;
-    if (follows != followed) settings.set_internal("in_hot_standby", follows ? "on" : "off");
+    // Clients that look for the leader must find it, unless the user has chosen `serve`.
+    serves_by_default =
+        !leads && serves && settings.describe("phantomdb.on_follower").source == setting_source::built_in;
+    bool const is_standby = follows || serves_by_default;
+    if (std::exchange(shows_standby, is_standby) != is_standby)
+        settings.set_internal("in_hot_standby", is_standby ? "on" : "off");
 }
 
 void session_core::await_group(bool to_write) const {
@@ -456,7 +460,11 @@ bool set_transaction_mode(session_core& session, std::string_view name, std::str
 std::string shown_setting(session_context const& session, std::string_view name) {
     auto const* const definition = find_setting(name);
     if (definition && definition->name == "transaction_isolation") return std::string(session.level_name);
-    if (definition && definition->name == "transaction_read_only") return session.read_only ? "on" : "off";
+    if (definition && definition->name == "transaction_read_only") {
+        // Some drivers find the leader by a SHOW that is a transaction of its own.
+        bool const is_probe = session.block != block_state::block && !session.statement_ran;
+        return session.read_only || (session.serves_by_default && is_probe) ? "on" : "off";
+    }
     if (definition && definition->name == "transaction_deferrable") return session.deferrable ? "on" : "off";
     if (definition && is_restricted_setting(definition->name) && !reads_all_settings(session.catalog(), session.role)) {
         throw error(

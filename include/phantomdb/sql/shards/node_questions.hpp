@@ -43,7 +43,7 @@ struct node_answer {
     std::optional<error> failure;  ///< It says why there is no body.
 };
 
-/// Sets the handler of a cluster's node.
+/// Sets the handler of a cluster's node, or of a server that may become one.
 void answer_node_questions(instance const& data, node_questions::handler next);
 
 /// Asks all members of the cluster at the same time, or `only` one, and returns their answers in the order of their

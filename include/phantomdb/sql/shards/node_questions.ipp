@@ -2,6 +2,7 @@
 
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/cluster_starter.hpp>
 #include <phantomdb/sql/shards/node_questions.hpp>
 
 #include <algorithm>
@@ -55,7 +56,9 @@ std::string node_questions::answer(std::string_view message, mvcc::interrupt con
 }
 
 void answer_node_questions(instance const& data, node_questions::handler next) {
-    data.shared().replicated->questions().set_handler(std::move(next));
+    instance::shared_state& shared = data.shared();
+    if (shared.starter) shared.starter->set_question_handler(shared, std::move(next));
+    else if (shared.replicated) shared.replicated->questions().set_handler(std::move(next));
 }
 
 std::vector<node_answer> ask_nodes(instance const& data, std::string_view question, std::optional<std::uint64_t> only,

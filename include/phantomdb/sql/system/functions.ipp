@@ -15,6 +15,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
+#include <phantomdb/sql/shards/cluster_starter.hpp>
 #include <phantomdb/sql/shards/commands.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
 #include <phantomdb/sql/system/session_information.hpp>
@@ -95,7 +96,7 @@ public:
             case function_id::pg_cancel_backend: return interrupt(mvcc::interrupt_reason::user_request);
             case function_id::pg_terminate_backend: return terminate_backend(arguments_.size() > 1 ? integer(1) : 0);
 
-            case function_id::pg_is_in_recovery: return boolean(session_.follows);
+            case function_id::pg_is_in_recovery: return boolean(session_.shows_standby);
 
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_ADVISORY_FUNCTIONS(X)
@@ -177,6 +178,7 @@ public:
                 });
             case function_id::transfer_leadership:
                 return change_members([&](auto& group) { group.transfer_leadership(node(0)); });
+            case function_id::start_cluster: return start_cluster(session_, text(0)), made("");
             case function_id::set_goal:
                 return change_members([&](auto&) {
                     set_goal(session_, text_or_empty(0), arguments_[1].null ? std::nullopt : std::optional(text(1)));
@@ -303,7 +305,7 @@ private:
         if (!change.empty()) session_.require_superuser(change);
         if (session_.shared.replica) return;
         throw error(errc::object_not_in_prerequisite_state, "this server is not a node of a cluster")
-            .with_hint("Start phantomd with --node-id and --peers.");
+            .with_hint("Call phantom.start_cluster, or start phantomd with --node-id and --peers.");
     }
     template <class Change>
     nullable_datum change_members(Change const& change) {
