@@ -23,7 +23,8 @@ namespace phantomdb::test {
 /// Has real files and connections.
 class hosting_node final : private cluster::state_machine, private cluster::leader_services {
 public:
-    explicit hosting_node(cluster::replica_options const& options) : root(options) {
+    /// Unless it `replays`, the node keeps the map of its last checkpoint.
+    hosting_node(cluster::replica_options const& options, bool replays) : root(options) {
         cluster::replica_host_settings settings;
         settings.shard.store.sync = false;
         mvcc::shard_options how = settings.shard;
@@ -33,7 +34,7 @@ public:
         store =
             mvcc::local_shard::open(options.directory, how, {}, std::make_unique<filter>([this] { return root.id(); }));
         calls.emplace(root, *store, static_cast<cluster::leader_services&>(*this), nullptr);
-        root.start(*this);
+        if (replays) root.start(*this);
         host.emplace(root, *store, calls->groups(), settings);
     }
     ~hosting_node() override {
@@ -84,7 +85,7 @@ public:
         for (raft::node_id node = 1; node <= node_count; ++node) start(node);
     }
 
-    void start(raft::node_id node) {
+    void start(raft::node_id node, bool replays = true) {
         cluster::replica_options options;
         options.cluster.node = node;
         options.cluster.peers = peers_;
@@ -92,7 +93,7 @@ public:
         options.directory = directory(node);
         options.log.sync = false;
         options.tick = std::chrono::milliseconds(20);
-        nodes_[node] = std::make_unique<hosting_node>(options);
+        nodes_[node] = std::make_unique<hosting_node>(options, replays);
     }
     void stop(raft::node_id node) { nodes_.erase(node); }
     hosting_node& operator[](raft::node_id node) { return *nodes_.at(node); }

@@ -118,9 +118,10 @@ TEST_CASE("an old map neither deletes a replica nor founds one again") {
     REQUIRE(comes_true([&] { return !std::filesystem::exists(nodes.directory(3) + "/groups/1"); }));
     for (node_id node = 1; node <= hosting_cluster::node_count; ++node) nodes.stop(node);
 
-    // Each of the two starts alone with the map of its checkpoint, and replays the later ones.
+    // Each of the two starts alone, with the map of its checkpoint.
     for (node_id const node : {3U, 4U}) {
-        nodes.start(node);
+        nodes.start(node, false);
+        REQUIRE(nodes[node].calls->groups().map()->groups().at(1).last_replica == 3);
         CHECK_FALSE(comes_true(
             [&] {
                 return std::filesystem::exists(nodes.directory(3) + "/groups/1") ||
