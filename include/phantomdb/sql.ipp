@@ -35,6 +35,9 @@
 #include <phantomdb/cluster/groups/replica_host.ipp>
 #include <phantomdb/cluster/groups/replica_orders.ipp>
 #include <phantomdb/cluster/groups/row_watch.ipp>
+#include <phantomdb/cluster/groups/shard_loads.ipp>
+#include <phantomdb/cluster/groups/shard_plan.ipp>
+#include <phantomdb/cluster/groups/shard_plan_load.ipp>
 #include <phantomdb/cluster/groups/single_store.ipp>
 #include <phantomdb/cluster/groups/snapshot.ipp>
 #include <phantomdb/cluster/groups/snapshot_bindings.ipp>
@@ -449,7 +452,10 @@
 #include <phantomdb/sql/shards/group_steward.ipp>
 #include <phantomdb/sql/shards/node_questions.ipp>
 #include <phantomdb/sql/shards/object_rules.ipp>
+#include <phantomdb/sql/shards/rebalancer.ipp>
+#include <phantomdb/sql/shards/shard_meter.ipp>
 #include <phantomdb/sql/shards/table_places.ipp>
+#include <phantomdb/sql/shards/wanted_tables.ipp>
 #include <phantomdb/sql/spread/holder.ipp>
 #include <phantomdb/sql/statistics/assumed_prefix.ipp>
 #include <phantomdb/sql/statistics/column_condition.ipp>

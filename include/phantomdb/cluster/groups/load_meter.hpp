@@ -76,7 +76,7 @@ struct load_meter {
             auto const batch = storage::write_batch::from_bytes(std::string(batch_bytes));
             if (has_kind(batch.first_key(), group_key_kind::move_token)) return;
             auto const on_key = [&](std::string_view key, auto&&...) { add(key); };
-            batch.for_each(on_key, on_key, [](std::string_view, std::string_view) {});
+            batch.for_each(on_key, on_key, on_key);
         });
     }
 };

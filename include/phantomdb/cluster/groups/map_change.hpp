@@ -32,6 +32,8 @@ struct map_change {
     std::map<std::uint32_t, object_rule> rules{};
     /// These are the tables of the objects in `rules`.
     std::set<std::uint32_t> tables{};
+    /// The hand-over shares these locks in the root group, before it locks the tables.
+    std::vector<std::string> shared_locks{};
 
     /// Returns the family's entry in `families`, which begins with its shards in `base`.
     std::vector<group_shard>& shards_of(std::uint32_t family);
@@ -43,8 +45,12 @@ struct map_change {
     std::set<std::uint32_t> objects() const;
     /// Returns whether `map` has the same objects and shards as `base` in the families that the change concerns.
     bool fits(group_map const& map) const;
-    /// Returns the writes that make the change in `map`, which it fits. `unique_number` provides the generations.
-    storage::write_batch writes(group_map const& map, std::function<std::uint64_t()> const& unique_number) const;
+    /// Gives the new shards their numbers, and the changed ones new generations. `take_numbers(count)` returns the first
+    /// of that many unused numbers.
+    void number_shards(std::function<std::uint64_t(std::uint64_t)> const& take_numbers,
+                       std::function<std::uint64_t()> const& new_generation);
+    /// Returns the writes that make the change in `map`, which it fits. The shards have their numbers.
+    storage::write_batch writes(group_map const& map) const;
     /// Returns the ranges in which `base` and `after` differ, ordered by their keys.
     std::vector<key_transfer> transfers(group_map const& after) const;
 };

@@ -95,23 +95,33 @@ bool map_change::fits(group_map const& map) const {
            });
 }
 
-storage::write_batch map_change::writes(group_map const& map,
-                                        std::function<std::uint64_t()> const& unique_number) const {
+void map_change::number_shards(std::function<std::uint64_t(std::uint64_t)> const& take_numbers,
+                               std::function<std::uint64_t()> const& new_generation) {
+    std::vector<group_shard*> added;
+    for (auto& [family, shards] : families) {
+        std::map<std::uint64_t, group_shard const*> unused;
+        for (group_shard const& shard : base->shards_of(family)) unused[shard.number] = &shard;
+        for (group_shard& shard : shards) {
+            auto const old = unused.extract(shard.number);
+            shard.family = family;
+            shard.is_moving = false;
+            bool const is_kept = old && has_same_keys_and_owner(*old.mapped(), shard);
+            shard.generation = is_kept ? old.mapped()->generation : new_generation();
+            if (!old) added.push_back(&shard);
+        }
+    }
+    std::uint64_t number = added.empty() ? 0 : take_numbers(added.size());
+    for (group_shard* const shard : added) shard->number = number++;
+}
+
+storage::write_batch map_change::writes(group_map const& map) const {
     storage::write_batch batch;
-    std::uint64_t last_number = 0;
-    for (group_shard const& shard : map.shards()) last_number = std::max(last_number, shard.number);
     for (auto const& [family, shards] : families) {
         std::map<std::uint64_t, group_shard const*> unused;
         for (group_shard const& shard : map.shards_of(family)) unused[shard.number] = &shard;
-        for (group_shard shard : shards) {
-            auto const entry = unused.extract(shard.number);
-            group_shard const* const old = entry ? entry.mapped() : nullptr;
-            shard.family = family;
-            shard.is_moving = false;
-            if (old == nullptr) shard.number = ++last_number;
-            shard.generation =
-                old != nullptr && has_same_keys_and_owner(*old, shard) ? old->generation : unique_number();
-            if (old == nullptr || *old != shard) batch.put(group_shard_key(shard.number), codec::pack(shard));
+        for (group_shard const& shard : shards) {
+            auto const old = unused.extract(shard.number);
+            if (!old || *old.mapped() != shard) batch.put(group_shard_key(shard.number), codec::pack(shard));
         }
         for (auto const& [number, shard] : unused) batch.erase(group_shard_key(number));
     }

@@ -21,6 +21,7 @@ enum class move_request_kind : std::uint8_t {
     unwatch,       ///< `id`; true
     row_locks,     ///< `ranges`, and an epoch as `id`; whether a key there may be locked
     load,          ///< nothing; `group_load`
+    size,          ///< `ranges`, and as `id` the size above which middle keys are wanted; `ranges_size`
 };
 
 struct move_request {
@@ -41,6 +42,17 @@ struct group_load {
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
         archive & commits & reads;
+    }
+};
+
+/// These are estimates of the keys and values, before an engine compresses or pads them.
+struct ranges_size {
+    std::uint64_t bytes = 0;
+    std::vector<std::string> middle_keys;  ///< These are keys of the largest range, the most central first.
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & bytes & middle_keys;
     }
 };
 

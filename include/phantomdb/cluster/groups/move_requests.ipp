@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/move_requests.hpp>
+#include <phantomdb/cluster/shards/shard_sizes.hpp>
 
 #include <algorithm>
 #include <map>
@@ -44,6 +45,19 @@ bool may_have_row_locks(mvcc::lock_table const& locks, std::vector<key_range> co
            });
 }
 
+ranges_size measure_ranges(mvcc::local_shard const& shard, move_request const& request) {
+    mvcc::read_view<storage::database_store> const view(shard.with_staged(shard.stored()), {}, nullptr);
+    shard_size size;
+    for (auto const& [from, to] : request.ranges) measure_span(view, from, to, size);
+    ranges_size result{size.bytes, {}};
+    if (size.bytes <= request.id) return result;
+    shard_piece const& largest = *std::ranges::max_element(size.pieces, {}, &shard_piece::bytes);
+    // The rows that share the first shard key may reach beyond the middle.
+    for (std::uint64_t const rank : {largest.keys / 2, largest.keys - largest.keys / 4, largest.keys})
+        result.middle_keys.push_back(detail::key_at_rank(view, largest, rank));
+    return result;
+}
+
 }  // namespace
 
 std::string serve_move_request(group_node& node, group_replica& replica, move_request const& request,
@@ -64,6 +78,7 @@ std::string serve_move_request(group_node& node, group_replica& replica, move_re
         case move_request_kind::row_locks:
             return codec::pack(replica.require_leader() != request.id ||
                                may_have_row_locks(replica.shard().locks(), request.ranges));
+        case move_request_kind::size: return codec::pack(measure_ranges(replica.shard(), request));
         case move_request_kind::load:
             replica.require_leader();
             return codec::pack(group_load{replica.load().commits.take(), replica.load().reads.take()});

@@ -35,7 +35,7 @@ public:
     map_change begin_change() const;
     /// Throws `move_conflict`, `lock_not_available` if writers keep their locks, and the errors of commits. The map then
     /// has the whole change or none of it, and `recover` may have work to do.
-    void apply(map_change const& change);
+    void apply(map_change change);
     /// Removes the marks and the copies that failed moves have left. It makes a move that is under way fail.
     void recover();
 

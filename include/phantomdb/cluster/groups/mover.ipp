@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/divided_commit.hpp>
 #include <phantomdb/cluster/groups/move_copier.hpp>
 #include <phantomdb/cluster/groups/mover.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/codec/archive.hpp>
 
 #include <algorithm>
@@ -61,6 +62,7 @@ void shard_mover::wait_until(std::chrono::milliseconds time) const {
 
 void shard_mover::mark(std::set<std::uint64_t> const& shards, bool is_moving) const {
     if (shards.empty()) return;
+    if (on_progress_) on_progress_(copied_bytes_);
     move_transaction transaction(node_, limits_);
     lock_group_map(node_, transaction);
     auto const map = node_.map();
@@ -86,6 +88,10 @@ void shard_mover::lock_out_writers(move_transaction& transaction, map_change con
         transaction.groups.lock_in(transaction.owner, group, {std::move(key), mvcc::lock_mode::update},
                                    mvcc::lock_wait::block);
     };
+    for (std::string const& key : change.shared_locks) {
+        limit_wait();
+        transaction.owner.lock(key, mvcc::lock_mode::key_share);
+    }
     for (std::uint32_t const table : change.tables) {
         limit_wait();
         transaction.owner.lock(storage::object_prefix(schema::lock_names_id) + storage::object_prefix(table));
@@ -117,10 +123,9 @@ void shard_mover::hand_over(map_change const& change, std::set<std::uint64_t> co
     auto const map = node_.map();
     copier.require_current(*map);
 
-    change.writes(*map, [&] { return node_.unique_number(); })
-        .for_each([&](std::string_view key, std::string_view value) { transaction.owner.put(key, value); },
-                  [&](std::string_view key) { transaction.owner.erase(key); },
-                  [](std::string_view, std::string_view) {});
+    change.writes(*map).for_each(
+        [&](std::string_view key, std::string_view value) { transaction.owner.put(key, value); },
+        [&](std::string_view key) { transaction.owner.erase(key); }, [](std::string_view, std::string_view) {});
     for (auto const& [object, rule] : change.rules) transaction.owner.erase(definition_notice(object));
     for (std::uint32_t const table : change.tables) transaction.owner.erase(definition_notice(table));
     if (!change.rules.empty()) {
@@ -150,8 +155,12 @@ void shard_mover::copy_and_hand_over(map_change const& change, std::set<std::uin
     }
 }
 
-void shard_mover::apply(map_change const& change) {
-    storage::write_batch writes = change.writes(*change.base, [&] { return node_.unique_number(); });
+void shard_mover::apply(map_change change) {
+    auto const take_numbers = [&](std::uint64_t count) {
+        return take_shard_numbers(move_transaction(node_, limits_).owner, count);
+    };
+    change.number_shards(take_numbers, [&] { return node_.unique_number(); });
+    storage::write_batch writes = change.writes(*change.base);
     if (writes.empty()) return;
     auto const after = map_after(*change.base, writes);
     std::set<std::uint64_t> const shards = shards_to_lock(change, *after);

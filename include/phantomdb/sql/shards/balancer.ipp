@@ -6,6 +6,7 @@
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/shards/families.hpp>
 #include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/rebalancer.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -26,7 +27,8 @@ public:
     explicit balancing_term(instance::shared_state& shared)
         : shared_(shared),
           steward_(std::chrono::milliseconds(shared.configuration.number("phantomdb.election_timeout"))),
-          groups_(shared) {}
+          groups_(shared),
+          rebalancer_(shared) {}
 
     /// Returns true while the map changes.
     bool round() {
@@ -47,7 +49,9 @@ public:
 private:
     bool balance_groups() {
         cluster::group_picture const root = shared_.replica->status().picture;
-        return root.leader == shared_.replica->id() && groups_.round(root);
+        if (root.leader != shared_.replica->id()) return false;
+        rebalancer_.round(root, groups_);
+        return groups_.round(root);
     }
 
     /// Places the copies of the root group's own rows.
@@ -102,6 +106,7 @@ private:
     instance::shared_state& shared_;
     cluster::shard_steward steward_;
     group_steward groups_;
+    rebalancer rebalancer_;
     cluster::table_wishes wishes_;
     raft::log_index due_ = 0, next_due_ = 0;  // what this node had applied at the last two marks
     std::chrono::milliseconds marked_at_{};

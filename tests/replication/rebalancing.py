@@ -1,0 +1,194 @@
+#!/usr/bin/env python3
+"""Shards move between Raft groups on real servers, under load and through kills. docs/internals/rebalancing.md.
+
+`rebalancing.py BUILD_FOLDER Growth` runs the long test of automatic growth, which ctest leaves out.
+"""
+
+import concurrent.futures
+import contextlib
+import random
+import sys
+import threading
+import time
+from collections.abc import Iterator
+
+from stage import PHANTOMD, Client, Stage, crash, main, psql, servers
+
+ACCOUNTS = 3000
+SUMS = "select count(*), sum(balance) from accounts"
+WHOLE = [f"{ACCOUNTS}|0"]
+TABLES = f"""create table accounts (id int primary key, balance int not null, filler text);
+    create index on accounts (balance);
+    create table entries (account int references accounts, n bigint, amount int, primary key (account, n)) using lsm;
+    create table documents (id int primary key, body text, tag text);
+    create index on documents using hash (tag);
+    insert into accounts select i, 0, repeat(md5(i::text), 8) from generate_series(1, {ACCOUNTS}) i;
+    insert into documents select i, (select string_agg(md5((i * k)::text), '') from generate_series(1, 4000) k), 't' || i
+        from generate_series(1, 8) i"""
+DOCUMENTS = "select md5(string_agg(body, '' order by id)) from documents; set enable_seqscan = off; select id from documents where tag = 't5'"
+# Each balance is the sum of its account's entries, and is found through the index.
+MISMATCHES = """select count(*) from accounts left join (select account, sum(amount) from entries group by 1) e on account = id
+        where balance <> coalesce(sum, 0);
+    set enable_seqscan = off; select count(*) from accounts where balance > -1000000"""
+SPREAD = """select count(distinct raft_group), min(raft_group) > 0 from phantom.shard_spans
+    where relation in ('accounts'::regclass, 'entries'::regclass, 'documents'::regclass, 'accounts_balance_idx'::regclass) group by relation"""
+GROUPS = "select count(*) from phantom.groups where raft_group > 0"
+
+
+class Rebalancing(Stage):
+    options: tuple[str, ...] = servers.STEADY
+
+    def launch(self, number: int) -> servers.Phantomd:
+        way_in = ["--peers", self.peers] if number <= 3 else ["--join", self.addresses[1], "--cluster-listen", self.addresses[number]]
+        self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", "--node-id", str(number), *way_in, "--http", "", *self.options)
+        return self.nodes[number]
+
+    def found(self) -> servers.Phantomd:
+        """Starts nodes 1 to 3, and makes the tables in the root group. Returns the first node."""
+        self.addresses = {number: f"127.0.0.1:{servers.free_port()}" for number in range(1, 7)}
+        self.peers = ",".join(f"{number}={self.addresses[number]}" for number in (1, 2, 3))
+        self.nodes: dict[int, servers.Phantomd] = {}
+        self.commits = 0
+        for node in [self.launch(number) for number in (1, 2, 3)]:
+            node.wait_until_ready()
+        self.sql(self.nodes[1], TABLES)
+        self.documents = self.sql(self.nodes[1], DOCUMENTS)
+        return self.nodes[1]
+
+    def spread_over(self, groups: int) -> None:
+        self.sql(self.nodes[1], f"select phantom.set_goal('groups', '{groups}')")
+        self.await_spread(groups)
+
+    def await_spread(self, groups: int) -> None:
+        self.eventually(self.nodes[1], SPREAD, [f"{groups}|{'t' if groups > 1 else 'f'}"] * 4)
+
+    def check_rows(self, node: servers.Phantomd, entries: int | None = None) -> None:
+        self.eventually(node, f"{SUMS}; {MISMATCHES}; {DOCUMENTS}", [*WHOLE, "0", str(ACCOUNTS), *self.documents])
+        [count] = self.sql(node, "select count(*) from entries")
+        self.assertGreaterEqual(int(count), 2 * self.commits)
+        if entries is not None:
+            self.assertEqual(int(count), entries)
+
+    @contextlib.contextmanager
+    def transferring(self, *numbers: int, may_fail: bool = False, reach: int = ACCOUNTS, pause: float = 0.01) -> Iterator[None]:
+        """A client on each of these nodes moves money between accounts that are at most `reach` apart. No sum may be wrong."""
+        over = threading.Event()
+
+        def transfer(client: Client) -> bool:
+            low = random.randrange(1, ACCOUNTS)
+            high, number = min(low + random.randint(1, reach), ACCOUNTS), random.getrandbits(62)
+            change = "update accounts set balance = balance + {} where id = {}"
+            errors = client(f"""begin; {change.format(-5, low)}; {change.format(5, high)};
+                insert into entries values ({low}, {number}, -5), ({high}, {number}, 5); commit""")
+            if random.random() < 0.02:
+                sums = client(SUMS)
+                self.assertTrue(sums == WHOLE or (may_fail and "|" not in "".join(sums)), sums)
+            self.assertTrue(may_fail or not errors, errors)
+            return not errors
+
+        def run(node: servers.Phantomd) -> int:
+            commits = 0
+            while not over.wait(0.05):
+                with contextlib.suppress(*([OSError] if may_fail else [])), Client(node) as client:
+                    while not over.wait(pause):
+                        commits += transfer(client)
+            return commits
+
+        with concurrent.futures.ThreadPoolExecutor(len(numbers)) as pool:
+            clients = [pool.submit(run, self.nodes[number]) for number in numbers]
+            try:
+                yield
+            finally:
+                over.set()
+        self.commits += sum(client.result() for client in clients)
+        self.assertGreater(self.commits, 0)
+
+
+class Moves(Rebalancing):
+    def test_old_shards_convert_and_groups_come_and_go_without_a_failed_request(self) -> None:
+        node = self.found()
+        self.sql(node, "select phantom.set_goal('groups', '1'), phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '400kB')")
+        self.eventually(node, "select bool_and(state = 'settled'), count(*) > 2, max(cardinality(nodes)) from phantom.shards", ["t|t|2"])
+        self.sql(node, "select phantom.set_goal('shard_size', null)")
+        with self.transferring(1, 2, 3):
+            self.spread_over(2)
+            self.check_rows(self.nodes[2])
+            self.spread_over(3)
+            self.spread_over(2)
+        self.check_rows(self.nodes[3], 2 * self.commits)
+        self.eventually(node, GROUPS, ["2"])
+
+    def test_a_move_waits_for_a_writer_and_leaves_older_snapshots_their_rows(self) -> None:
+        node = self.found()
+        self.sql(node, "drop table entries, documents; drop index accounts_balance_idx")
+        owners = "select count(distinct raft_group), min(raft_group) from phantom.shard_spans where relation = 'accounts'::regclass"
+        with Client(self.nodes[2]) as writer, Client(self.nodes[3]) as reader:
+            self.assertEqual(writer("begin; update accounts set balance = 7 where id = 1"), [])
+            self.sql(node, "select phantom.set_goal('groups', '2')")
+            while not any("postponed" in one.log() for one in self.nodes.values()):
+                self.assertEqual(self.sql(node, f"{SUMS}; {owners}"), [*WHOLE, "1|0"])
+                time.sleep(0.3)
+            self.assertEqual(reader(f"begin isolation level repeatable read; {SUMS}"), WHOLE)
+            self.assertEqual(writer("update accounts set balance = 7 where id = 2; commit"), [])
+            self.eventually(node, owners, ["2|1"])
+            self.assertEqual(self.sql(node, SUMS), [f"{ACCOUNTS}|14"])
+            self.assertEqual(reader(SUMS), WHOLE)
+
+
+class Kills(Rebalancing):
+    options = ("--set", "phantomdb.election_timeout=700")
+    rounds = (3,)
+
+    def test_no_row_is_lost_or_revived_when_nodes_die_during_moves(self) -> None:
+        """Each of the three nodes leads a group, so the kills hit the mover, sources and targets."""
+        self.found()
+        with self.transferring(1, 2, 3, may_fail=True):
+            for groups in self.rounds:
+                self.eventually(self.nodes[1], f"select from phantom.set_goal('groups', '{groups}'); select 1", ["1"])
+                for number in random.sample(sorted(self.nodes), 3):
+                    time.sleep(random.uniform(0.2, 1.5))
+                    crash(self.nodes[number])
+                self.await_spread(groups)
+        self.check_rows(self.nodes[2])
+
+
+class ManyKills(Kills):
+    rounds = (3, 2, 5, 3, 1, 4, 2, 6)
+
+
+class Growth(Rebalancing):
+    options = ("--set", "phantomdb.cluster_timeout=60000")
+
+    def load_shares(self) -> list[float]:
+        """Returns each group's commits during ten seconds, relative to the mean."""
+        query = "select commits from phantom.groups where raft_group > 0 order by raft_group"
+        before = self.sql(self.nodes[1], query)
+        time.sleep(10)
+        commits = [int(end) - int(start) for start, end in zip(before, self.sql(self.nodes[1], query), strict=True)]
+        return [round(count * len(commits) / sum(commits), 2) for count in commits]
+
+    def test_three_nodes_grow_to_six_and_back(self) -> None:
+        node = self.found()
+        self.sql(node, "drop index accounts_balance_idx")
+        owners = "select count(distinct raft_group), min(raft_group) from phantom.shard_spans where relation = 'accounts'::regclass"
+        with self.transferring(1, 2, 3, 1, 2, 3, reach=3, pause=0):
+            for number in (4, 5, 6):
+                self.launch(number).wait_until_ready()
+            start = time.monotonic()
+            self.eventually(node, owners, ["6|1"])
+            print(f"six groups have the table after {time.monotonic() - start:.0f} s", file=sys.stderr)
+            time.sleep(10)
+            shares = self.load_shares()
+            print(f"their commits, relative to the mean: {shares}", file=sys.stderr)
+            self.assertLessEqual(max(abs(share - 1) for share in shares), 0.3)
+            self.sql(node, "select phantom.drain_node(n) from generate_series(4, 6) n")
+            self.eventually(node, f"{GROUPS}; select count(*) from phantom.groups where raft_group > 0 and nodes && '{{4,5,6}}'", ["3", "0"])
+            for number in (4, 5, 6):
+                self.assertEqual(psql(self.leader_of([self.nodes[n] for n in (1, 2, 3)]), f"select phantom.remove_node({number})").stderr, "")
+        print(f"{self.commits} transactions, none failed", file=sys.stderr)
+        self.check_rows(node, 2 * self.commits)
+
+
+if __name__ == "__main__":
+    sys.argv[1:] = sys.argv[1:] or ["Moves", "Kills"]
+    main()
