@@ -447,6 +447,7 @@
 #include <phantomdb/sql/shards/cluster_starter.ipp>
 #include <phantomdb/sql/shards/commands.ipp>
 #include <phantomdb/sql/shards/founding.ipp>
+#include <phantomdb/sql/shards/group_commands.ipp>
 #include <phantomdb/sql/shards/group_places.ipp>
 #include <phantomdb/sql/shards/group_requests.ipp>
 #include <phantomdb/sql/shards/group_steward.ipp>

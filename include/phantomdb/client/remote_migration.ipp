@@ -185,7 +185,7 @@ private:
             require_migration(errc::undefined_object, "table " + identifier(shape.name) + " lacks the option " + name);
             append_item(missing, name + " = " + sql::quote_text(value));
         };
-        compare("shard_by", key);
+        if (present.find(";shard_by=hash(" + key + ");") == present.npos) compare("shard_by", key);
         compare("place", std::string(shape.placement));
         return missing;
     }

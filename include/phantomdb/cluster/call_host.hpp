@@ -38,6 +38,7 @@ public:
     shard_node<mvcc::local_shard>& shards() { return shards_; }
     shard_node<mvcc::local_shard> const& shards() const { return shards_; }
     group_node& groups() { return groups_; }
+    group_node const& groups() const { return groups_; }
     std::unique_ptr<mvcc::leader_link> link();
     bool has_remote_transactions() const { return participant_.transactions() > 0; }
     /// What `state_machine::hear_call` gets. Bytes that are no call are dropped.

@@ -165,6 +165,13 @@ public:
 
     bool has_shards() const override { return !calls_.shards().map()->empty(); }
     bool would_replace_last_copy(cluster::node_id joiner) const override {
+        auto const is_replaced = [&](auto const& entry) {
+            auto const& replicas = entry.second.replicas;
+            return entry.second.is_ready && replicas.size() == 1 && replicas.begin()->second != joiner &&
+                   cluster::number_of(replicas.begin()->second) == cluster::number_of(joiner);
+        };
+        if (calls_.groups().is_active() && std::ranges::any_of(calls_.groups().map()->groups(), is_replaced))
+            return true;
         auto const map = calls_.shards().map();
         return std::ranges::any_of(map->shards(), [&](cluster::placed_shard const& shard) {
             return !shard.is_everywhere && shard.holders.size() == 1 && !shard.holders.contains(joiner) &&

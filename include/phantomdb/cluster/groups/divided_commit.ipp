@@ -117,8 +117,10 @@ void divided_commit::add(storage::write_batch const& batch) {
 
 void divided_commit::add_ownership() {
     if (before == after) return;
-    for (group_shard const* const shard : replaced_shards(*before, *after))
-        parts[shard->group].batch.erase(ownership_key(shard->number));
+    for (group_shard const* const shard : replaced_shards(*before, *after)) {
+        if (shard->group == root_group || after->groups().contains(shard->group))
+            parts[shard->group].batch.erase(ownership_key(shard->number));
+    }
     for (group_shard const* const shard : replaced_shards(*after, *before)) {
         parts[shard->group].batch.put(ownership_key(shard->number), big_endian(shard->generation));
         parts[shard->group].claims.erase({shard->number, shard->generation});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/group_plan.hpp>
+#include <phantomdb/cluster/incarnation.hpp>
 
 #include <algorithm>
 #include <array>
@@ -11,11 +12,11 @@
 namespace phantomdb::cluster {
 
 /// They are ordered from best to worst.
-enum class group_health : std::uint8_t { ready, surplus, copying, draining, lacks_copies, starting, unreachable };
+enum class group_health : std::uint8_t { ready, surplus, copying, draining, lacks_copies, starting, unreachable, lost };
 
 inline std::string_view name_of(group_health health) {
-    constexpr std::array<std::string_view, 7> names{"ready",        "surplus",  "copying",    "draining",
-                                                    "lacks copies", "starting", "unreachable"};
+    constexpr std::array<std::string_view, 8> names{"ready",        "surplus",  "copying",     "draining",
+                                                    "lacks copies", "starting", "unreachable", "lost"};
     return names.at(static_cast<std::size_t>(health));
 }
 
@@ -29,10 +30,25 @@ inline std::set<raft::node_id> holding_nodes(group_record const& record, group_f
     return nodes;
 }
 
+/// Returns whether the group can never elect a leader again. While its members are changing, the voters are not known,
+/// so it counts as lost only if no replica is left.
+inline bool is_lost(group_picture const& root, group_record const& record, group_facts const& facts) {
+    auto const may_return = [&](auto const& replica) {
+        member_picture const* const member = root.find(replica.second);
+        auto const succeeds = [&](member_picture const& other) {
+            return other.is_heard && number_of(other.node) == number_of(replica.second);
+        };
+        return member != nullptr && !facts.lost.contains(replica.first) &&
+               (member->is_heard || std::ranges::none_of(root.members, succeeds));
+    };
+    auto const left = static_cast<std::size_t>(std::ranges::count_if(record.replicas, may_return));
+    return record.replicas.size() == record.voters.size() ? 2 * left <= record.voters.size() : left == 0;
+}
+
 /// `root` is the root group as one node sees it.
 inline group_health health_of(group_picture const& root, group_record const& record, group_facts const& facts) {
     if (!record.is_ready) return group_health::starting;
-    if (!facts.has_leader) return group_health::unreachable;
+    if (!facts.has_leader) return is_lost(root, record, facts) ? group_health::lost : group_health::unreachable;
     auto const stays = [&](member_picture const& member) { return !member.is_overdue && !root.drains(member); };
     auto const staying = static_cast<std::size_t>(std::ranges::count_if(root.members, stays));
     std::set<raft::node_id> const nodes = holding_nodes(record, facts);

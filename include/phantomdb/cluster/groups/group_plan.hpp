@@ -32,7 +32,9 @@ struct final_members {
 
 struct group_facts {
     bool has_leader = false;
-    bool is_unused = false;  ///< It has no shards, and no open snapshot can read those that it had.
+    bool is_unused = false;               ///< It has no shards, and no open snapshot can read those that it had.
+    bool is_pinned = false;               ///< A user has placed one of its shards, so it moves only to meet a goal.
+    raft::node_id leader = raft::nobody;  ///< This is the node that leads.
     std::optional<final_members> actual{};
     std::set<raft::node_id> lost{};  ///< The replicas with these Raft IDs have lost their files.
 
@@ -61,6 +63,11 @@ std::size_t wanted_replicas(placement_goals const& goals, std::size_t nodes);
 
 /// Returns the nodes of those replicas that should vote.
 std::set<raft::node_id> voting_nodes(group_record const& record);
+
+/// Makes the replicas on these nodes the voters. A node that is leaving keeps its replica if it is chosen again. One
+/// whose replica is in `replaced` gets a new one.
+void set_voting_nodes(group_record& record, std::set<raft::node_id> const& nodes,
+                      std::set<raft::node_id> const& replaced);
 
 /// Returns the records that should replace `picture.groups`. They are equal if there is nothing to do now.
 group_records plan_groups(groups_picture const& picture);

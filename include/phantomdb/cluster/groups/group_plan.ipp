@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <limits>
 #include <ranges>
 #include <tuple>
 #include <utility>
@@ -206,7 +207,8 @@ private:
     bool improve(group_id group) {
         node_set const& hosts = hosts_.at(group);
         if (std::ranges::any_of(hosts, [&](node_id node) { return state_of(node) != node_state::ready; })) return false;
-        std::tuple best(merit_of(group, hosts), 1);
+        // A move that meets no goal better must go to a node that has at least two replicas fewer.
+        std::tuple best(merit_of(group, hosts), facts_of(group).is_pinned ? std::numeric_limits<int>::max() : 1);
         node_set chosen;
         for (node_id const from : hosts) {
             node_id const to = best_addition(group, changed(hosts, from, raft::nobody));
@@ -236,19 +238,12 @@ private:
         }
     }
 
-    /// A node runs only its latest replica of a group. One that is leaving is kept if its node is chosen again.
     void write_hosts(group_id group, group_record& record) const {
-        std::map<node_id, node_id> latest;
-        for (auto const& [id, node] : record.replicas) latest[node] = id;
-        record.voters.clear();
-        for (node_id const node : hosts_.at(group)) {
-            node_id& id = latest[node];
-            if (id == raft::nobody || (facts_of(group).lost.contains(id) && takes_replicas(node))) {
-                id = node_id{++record.last_replica} << 32 | number_of(node);
-                record.replicas[id] = node;
-            }
-            record.voters.insert(id);
-        }
+        node_set replaced = facts_of(group).lost;
+        std::erase_if(replaced, [&](node_id id) {
+            return !record.replicas.contains(id) || !takes_replicas(record.replicas.at(id));
+        });
+        set_voting_nodes(record, hosts_.at(group), replaced);
         if (is_new(group)) record.founders = record.voters;
     }
 
@@ -336,6 +331,21 @@ std::set<raft::node_id> voting_nodes(group_record const& record) {
     std::set<raft::node_id> nodes;
     for (raft::node_id const id : record.voters) nodes.insert(record.replicas.at(id));
     return nodes;
+}
+
+void set_voting_nodes(group_record& record, std::set<raft::node_id> const& nodes,
+                      std::set<raft::node_id> const& replaced) {
+    std::map<raft::node_id, raft::node_id> latest;  // A node runs only its latest replica of a group.
+    for (auto const& [id, node] : record.replicas) latest[node] = id;
+    record.voters.clear();
+    for (raft::node_id const node : nodes) {
+        raft::node_id& id = latest[node];
+        if (id == raft::nobody || replaced.contains(id)) {
+            id = raft::node_id{++record.last_replica} << 32 | number_of(node);
+            record.replicas[id] = node;
+        }
+        record.voters.insert(id);
+    }
 }
 
 group_records plan_groups(groups_picture const& picture) { return group_planner(picture).plan(); }

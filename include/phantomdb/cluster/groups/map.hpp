@@ -78,13 +78,14 @@ struct group_shard {
     group_id group = root_group;
     bool is_moving = false;  ///< Writers lock it before they commit, so that a hand-over cannot make the commit fail.
     bool is_cut_by_hand = false, is_placed_by_hand = false;
-    std::string region;  ///< Its replicas belong there. It is empty if they can be anywhere.
+    std::string region;                 ///< Its replicas belong there. It is empty if they can be anywhere.
+    group_id destination = root_group;  ///< Unless it is the root group, a user has asked to move the shard there.
 
     friend bool operator==(group_shard const&, group_shard const&) = default;
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
         archive & number & generation & family & from & to & hash_from & hash_to & group & is_moving & is_cut_by_hand &
-            is_placed_by_hand & region;
+            is_placed_by_hand & region & destination;
     }
 };
 

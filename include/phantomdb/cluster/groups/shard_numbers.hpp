@@ -1,9 +1,8 @@
 /// @file Gives out the numbers of new shards and Raft groups. No number is used twice.
 #pragma once
 
-#include <phantomdb/cluster/groups/keys.hpp>
+#include <phantomdb/cluster/groups/map.hpp>
 
-#include <algorithm>
 #include <cstdint>
 #include <string>
 
@@ -11,6 +10,12 @@ namespace phantomdb::cluster {
 
 inline std::string last_group_key() { return group_key(group_key_kind::last_number) + 'g'; }
 inline std::string last_shard_key() { return group_key(group_key_kind::last_number) + 's'; }
+
+/// Tells a group that no longer exists from one that a snapshot of the root group does not know yet.
+template <class Snapshot>
+bool was_removed(Snapshot const& root, group_id group) {
+    return group != root_group && !root.get(group_record_key(group)) && group <= stored_number(root, last_group_key());
+}
 
 /// Returns the first of `count` numbers in a row, and commits `transaction`, which is a new one. The caller's own
 /// transaction therefore holds no lock for them.

@@ -27,6 +27,7 @@ error moved_during_commit() {
 void distributed_transaction::lock_changed_shards(owner_type& owner, group_map const& before, group_map const& after) {
     if (finishes_prepared_) return;
     for (group_shard const* const shard : replaced_shards(before, after)) {
+        if (shard->group != root_group && !after.groups().contains(shard->group)) continue;  // The group is lost.
         std::string key = ownership_key(shard->number);
         if (!holds_in(owner, shard->group, key, mvcc::lock_mode::update))
             lock_in(owner, shard->group, {std::move(key), mvcc::lock_mode::update}, mvcc::lock_wait::block);

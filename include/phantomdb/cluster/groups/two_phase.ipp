@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
 #include <phantomdb/codec/archive.hpp>
 
@@ -93,7 +94,11 @@ two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::ve
     std::vector<commit_record> records(participants.size());
     node_.in_parallel(participants.size(), [&](std::size_t i) {
         try {
-            records[i] = codec::unpack<commit_record>(node_.ask(participants[i], group_request_kind::record, request));
+            // The rows of a lost group were given up, and with them its part of this commit.
+            if (was_removed(node_.root().shard().stored(), participants[i])) records[i].state = commit_state::aborted;
+            else
+                records[i] =
+                    codec::unpack<commit_record>(node_.ask(participants[i], group_request_kind::record, request));
         } catch (std::exception const&) {
             records[i].state = commit_state::absent;
         }
@@ -117,7 +122,8 @@ void two_phase_commits::announce(commit_id id, std::vector<group_id> const& part
     std::vector<char> is_applied(others.size());
     node_.in_parallel(others.size(), [&](std::size_t i) {
         try {
-            node_.ask(others[i], group_request_kind::outcome, request);
+            if (!was_removed(node_.root().shard().stored(), others[i]))
+                node_.ask(others[i], group_request_kind::outcome, request);
             is_applied[i] = 1;
         } catch (std::exception const&) {
             is_applied[i] = 0;

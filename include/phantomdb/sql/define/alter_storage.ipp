@@ -30,7 +30,7 @@ void table_alteration::set_options(ast_list options, bool resets) {
     if (!resets) check_storage_parameters(session_, options, false);
     alter_feed(session_, id_, options, resets);
     schema::table_descriptor table = *now();
-    if (set_place_options(table, options, resets ? option_clause::reset : option_clause::set))
+    if (set_place_options(session_, table, options, resets ? option_clause::reset : option_clause::set))
         session_.edit().put(std::move(table));
 }
 

@@ -45,7 +45,7 @@ void check_storage_parameters(session_context& session, ast_list options, bool o
             continue;
         }
         if (!of_index && name == "keep_changes" && space.empty()) continue;  // sql/define/replication.hpp
-        if (!of_index && (name == "shard_by" || name == "place") && space.empty())
+        if (!of_index && (name == "shard_by" || name == "place" || name == "beside") && space.empty())
             continue;  // sql/shards/table_places.hpp
         if (std::ranges::count(placement_parameters, name) > 0) {
             throw error(errc::feature_not_supported, "goals hold for the whole cluster, not for one table")

@@ -106,7 +106,7 @@ std::string create_table(session_context& session, ast node, std::string_view te
         else constraints.push_back(element);
     }
     for (ast constraint : constraints) builder.add_constraint(constraint);
-    set_place_options(builder.table, node.list("options"), option_clause::with);
+    set_place_options(session, builder.table, node.list("options"), option_clause::with);
     builder.finish();
     if (node["partspec"]) {
         set_partition_key(session, builder.table.id, node["partspec"], text);
@@ -214,7 +214,7 @@ std::string create_table_as(session_context& session, prepared_statement const& 
     }
     set_commit_action(session, table, into.text("onCommit"));
     if (prepared.node().text("objtype") != "OBJECT_MATVIEW") begin_feed(session, table, into.list("options"));
-    set_place_options(table, into.list("options"), option_clause::with);
+    set_place_options(session, table, into.list("options"), option_clause::with);
     session.made_here(table.id);
     schema::object_id id = table.id;
     session.edit().put(std::move(table));

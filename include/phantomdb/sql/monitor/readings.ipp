@@ -1,6 +1,7 @@
 /// @file Defines what sql/monitor/readings.hpp declares.
 #pragma once
 
+#include <phantomdb/cluster/groups/group_verdicts.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
@@ -10,6 +11,7 @@
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/group_survey.hpp>
 
 #include <fstream>
 #include <set>
@@ -100,6 +102,10 @@ readings::readings(instance::shared_state& shared)
     for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage.database(id);
     if (shared.replica) group = shared.replica->status();
     if (group) unmet_goals = cluster::judge_goals(group->picture, *shared.replicated->shards().map());
+    if (group) {
+        group_survey const survey(shared, false);
+        cluster::judge_raft_groups(group->picture, survey.map->groups(), survey.facts, unmet_goals);
+    }
     if (group) shard_calls = shared.replicated->shards().calls();
     std::erase_if(unmet_goals, [](auto const& goal) { return !goal.is_stated || goal.is_met(); });
     kept.change_troubles([&](trouble_counts& counts) {

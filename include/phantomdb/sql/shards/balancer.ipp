@@ -66,9 +66,10 @@ private:
             std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch());
         auto laggards = shards.laggards();
         laggards.merge(limit_log(status, now));
+        exec::sql_view const root_rows(shared_.shard->with_staged(shared_.shard->stored()), {}, nullptr);
         auto const plan =
-            steward_.plan(shared_.shard->view(), *map, cluster::picture_nodes(*map, group, shards.reports(), laggards),
-                          group.goals, wishes_, now);
+            steward_.plan(root_rows, *map, cluster::picture_nodes(*map, group, shards.reports(), laggards), group.goals,
+                          wishes_, now);
         if (!plan) return false;
         auto transaction = shared_.shard->begin();
         if (cluster::carry_out(transaction, *map, *plan)) transaction.commit();

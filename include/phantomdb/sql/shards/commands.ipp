@@ -9,6 +9,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/commands.hpp>
 #include <phantomdb/sql/shards/families.hpp>
+#include <phantomdb/sql/shards/group_commands.hpp>
 #include <phantomdb/sql/shards/stored_objects.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -90,6 +91,12 @@ std::string bytes_of_key(stored_object const& object, written_key const& key) {
     return bytes;
 }
 
+/// Without the goal `copies`, a cluster with Raft groups has no other shards.
+bool is_group_shard(session_core& session, std::uint64_t number) {
+    auto const groups = own_group_map(session);
+    return groups->find(number) != nullptr || (!groups->empty() && !read_goals(session.shared.shard->view()).copies);
+}
+
 std::string node_name(raft::node_id node) { return "node " + std::to_string(cluster::number_of(node)); }
 
 /// The incarnation of a node that can take a copy.
@@ -116,17 +123,23 @@ std::optional<std::uint64_t> shard_of_key(session_core& session, written_key con
     stored_object const object = object_of_key(session, key);
     require_all_rows(session.catalog(), session.role, *object.table);
     std::string const bytes = bytes_of_key(object, key);
+    if (auto const groups = own_group_map(session); groups->rule_of(object.id()) != nullptr)
+        return groups->shard_of(bytes)->number;
     auto const number = [&](cluster::shard_map const& map) {
         cluster::placed_shard const* const shard = map.span_of(bytes).shard;
         return shard != nullptr ? std::optional(shard->number) : std::nullopt;
     };
     auto const committed = session.shared.replicated->shards().map();
+    if (session.shared.replicated->groups().is_active() && !read_goals(session.shared.shard->view()).copies)
+        return std::nullopt;
     return committed->empty() || session.transaction()->has_writes() ? number(await_map(session)) : number(*committed);
 }
 
 std::uint64_t split_shard(session_core& session, written_key const& key) {
     stored_object const object = object_of_key(session, key);
     std::string const bytes = bytes_of_key(object, key);
+    if (own_group_map(session)->rule_of(object.id()) != nullptr)
+        return split_group_shard(session, object, bytes, key.values.size());
     session_map_editor editor = edit_map(session);
     // Children that the balancer has not put beside their parents yet cannot go there after the split.
     cluster::wish_steps families = cluster::unmet_wishes(editor.map(), wishes_of(session.catalog(), editor.map(), {}));
@@ -149,6 +162,7 @@ std::uint64_t split_shard(session_core& session, written_key const& key) {
 }
 
 void move_shard(session_core& session, std::uint64_t number, raft::node_id from, raft::node_id to) {
+    if (is_group_shard(session, number)) return move_group_shard(session, number, from, to);
     // With a surplus copy left, the balancer could not tell which one is meant to go.
     await_map(session, [&](cluster::shard_map const& map) {
         cluster::placed_shard const* const shard = map.find(number);
@@ -177,9 +191,13 @@ void move_shard(session_core& session, std::uint64_t number, raft::node_id from,
     editor.set_marks(number, shard.is_cut_by_hand, true);
 }
 
-void unpin_shard(session_core& session, std::uint64_t shard) { edit_map(session).set_marks(shard, false, false); }
+void unpin_shard(session_core& session, std::uint64_t shard) {
+    if (is_group_shard(session, shard)) return unpin_group_shard(session, shard);
+    edit_map(session).set_marks(shard, false, false);
+}
 
 void reset_lost_shard(session_core& session, std::uint64_t shard) {
+    if (is_group_shard(session, shard)) return reset_lost_group_shard(session, shard);
     edit_map(session).reset_lost(shard, session.shared.replica->id());
 }
 
@@ -212,9 +230,7 @@ void await_last_readers(session_core& session, raft::node_id number) {
     }
 }
 
-}  // namespace
-
-void require_removable(session_core& session, raft::node_id number, bool accepts_loss) {
+void require_spare_copies(session_core& session, raft::node_id number, bool accepts_loss) {
     if (session.shared.replicated->shards().map()->empty()) return;
     session_map_editor editor(*session.transaction());
     cluster::group_picture const group = group_of(session);
@@ -239,6 +255,13 @@ void require_removable(session_core& session, raft::node_id number, bool accepts
     throw shard_refusal(node_name(number) + " has the only copy of " + alone,
                         "Start it, and call phantom.drain_node. If it is gone for good, phantom.remove_node(" +
                             std::to_string(number) + ", true) accepts the loss of these rows.");
+}
+
+}  // namespace
+
+void require_removable(session_core& session, raft::node_id number, bool accepts_loss) {
+    require_spare_copies(session, number, accepts_loss);
+    release_group_replicas(session, number, accepts_loss);
 }
 
 }  // namespace phantomdb::sql

@@ -11,10 +11,6 @@ namespace phantomdb::sql::ddl {
 void update_group_map(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& before,
                       schema::catalog const& after, schema::changed_objects const& changes);
 
-/// Returns whether the table is placed, but not as its definition in `catalog` asks.
-bool is_misplaced(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& catalog,
-                  schema::table_descriptor const& table);
-
 /// Gives a placed table and its indexes the rules that fit their definitions. The transaction has locked the table
 /// exclusively, and has erased the spans of all these objects.
 void renew_group_rules(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& catalog,

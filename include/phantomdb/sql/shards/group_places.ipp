@@ -209,10 +209,8 @@ void update_group_map(instance::shared_state& node, exec::sql_transaction& trans
     }
     // A migration makes several tables at once, and a child needs the rule of its parent.
     while (!unplaced.empty()) {
-        auto const next = std::ranges::find_if(unplaced, [&](schema::object_id id) {
-            return !unplaced.contains(after.table(id)->beside) &&
-                   !unplaced.contains(parent_of(after, *after.table(id)));
-        });
+        auto const next = std::ranges::find_if(
+            unplaced, [&](schema::object_id id) { return !unplaced.contains(parent_of(after, *after.table(id))); });
         placer.place_table(*after.table(unplaced.extract(next != unplaced.end() ? next : unplaced.begin()).value()));
     }
     for (auto const& [kind, id] : changes) {
@@ -224,11 +222,6 @@ void update_group_map(instance::shared_state& node, exec::sql_transaction& trans
             if (!index.primary && !known.contains(index.id)) placer.place_index(*table, index);
         }
     }
-}
-
-bool is_misplaced(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& catalog,
-                  schema::table_descriptor const& table) {
-    return node.replicated && object_placer(node, transaction, catalog).is_misplaced(table);
 }
 
 void renew_group_rules(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& catalog,

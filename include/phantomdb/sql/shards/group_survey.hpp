@@ -10,12 +10,12 @@
 
 namespace phantomdb::sql {
 
-/// Making one asks all reachable nodes, if the cluster has groups.
+/// Making one asks all reachable nodes if the cluster has groups. Without `asks_nodes`, the map is taken at its word.
 struct group_survey {
-    explicit group_survey(instance::shared_state& node) {
+    explicit group_survey(instance::shared_state& node, bool asks_nodes = true) {
         cluster::group_node const& groups = node.replicated->groups();
         map = groups.is_active() ? groups.map() : std::make_shared<cluster::group_map const>();
-        if (!map->groups().empty()) reports = gather_replica_reports(node);
+        if (asks_nodes && !map->groups().empty()) reports = gather_replica_reports(node);
         facts = facts_of(groups, *map, reports);
     }
 
@@ -31,8 +31,12 @@ struct group_survey {
         }
         for (auto const& [group, record] : map.groups()) {
             facts[group].has_leader = groups.has_leader(group);
+            if (facts[group].has_leader) facts[group].leader = groups.leader_of(group);
             cluster::replica_report const* const leader = leader_report(reports, group);
             if (leader != nullptr && leader->has_final_members) facts[group].actual = {leader->members, leader->voters};
+        }
+        for (cluster::group_shard const& shard : map.shards()) {
+            if (shard.is_placed_by_hand) facts[shard.group].is_pinned = true;
         }
         return facts;
     }

@@ -26,9 +26,6 @@ cluster::object_rule rule_for_table(schema::catalog const& catalog, schema::tabl
 cluster::object_rule rule_for_index(schema::table_descriptor const& table, cluster::object_rule const& table_rule,
                                     schema::index_descriptor const& index);
 
-/// Returns whether equal values have equal bytes in both columns, apart from null markers.
-bool have_same_bytes(cluster::key_column const& a, cluster::key_column const& b);
-
 /// Returns the groups that take new shards of a region, or with an empty `region` those that take any shard.
 std::vector<cluster::group_id> open_groups(cluster::group_map const& map, std::string const& region = {});
 

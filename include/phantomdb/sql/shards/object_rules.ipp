@@ -21,9 +21,16 @@ std::vector<cluster::key_column> key_columns_of(std::span<schema::key_part const
     return columns;
 }
 
+/// Null markers do not count, because homes have none.
+bool is_encoded_alike(cluster::key_column const& a, cluster::key_column const& b) {
+    auto const is_text = [](type_id type) { return type == type_id::text || type == type_id::varchar; };
+    return (a.type == b.type || (is_text(a.type) && is_text(b.type))) && a.order.descending == b.order.descending &&
+           a.order.documents_by_bytes == b.order.documents_by_bytes;
+}
+
 bool begins_like(std::vector<cluster::key_column> const& columns, std::vector<cluster::key_column> const& prefix) {
     return !prefix.empty() && prefix.size() <= columns.size() &&
-           std::equal(prefix.begin(), prefix.end(), columns.begin(), have_same_bytes);
+           std::equal(prefix.begin(), prefix.end(), columns.begin(), is_encoded_alike);
 }
 
 }  // namespace
@@ -33,19 +40,13 @@ bool may_be_placed(schema::table_descriptor const& table) {
            !schema::is_temporary(table);
 }
 
-bool have_same_bytes(cluster::key_column const& a, cluster::key_column const& b) {
-    auto const is_text = [](type_id type) { return type == type_id::text || type == type_id::varchar; };
-    return (a.type == b.type || (is_text(a.type) && is_text(b.type))) && a.order.descending == b.order.descending &&
-           a.order.documents_by_bytes == b.order.documents_by_bytes;
-}
-
 cluster::object_rule rule_for_table(schema::catalog const& catalog, schema::table_descriptor const& table,
                                     rule_finder rule_of) {
     if (table.primary_key() == nullptr) return {table.id, {{type_id::int8, {.never_null = true}}}};
     cluster::object_rule rule{table.id, key_columns_of(schema::key_parts(table, *table.primary_key()))};
     if (!table.shard_by.empty()) rule.columns.resize(std::min(rule.columns.size(), table.shard_by.size()));
 
-    auto const leader = catalog.table(catalog.table(table.beside) ? table.beside : parent_of(catalog, table));
+    auto const leader = catalog.table(parent_of(catalog, table));
     if (!leader || leader->primary_key() == nullptr) return rule;
     // A table that is placed by region cannot follow one that is not.
     if (table.place == schema::table_place::by_region && leader->place != table.place) return rule;

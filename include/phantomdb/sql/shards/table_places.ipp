@@ -4,6 +4,7 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/cluster/groups/keys.hpp>
 #include <phantomdb/cluster/shards/map_editor.hpp>
+#include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -42,6 +43,47 @@ std::vector<std::int16_t> read_shard_by(schema::table_descriptor const& table, s
     return columns;
 }
 
+void set_shard_by(schema::table_descriptor& table, std::optional<std::string> const& text) {
+    constexpr std::string_view function = "hash";
+    std::string_view list = text ? schema::trimmed_name(*text) : std::string_view();
+    std::size_t const open = list.find('(');
+    table.shards_by_hash = open != list.npos && list.ends_with(')') &&
+                           split_identifiers(list.substr(0, open)) == std::vector{std::string(function)} &&
+                           !list.starts_with('"');
+    if (table.shards_by_hash) list = list.substr(open + 1, list.size() - open - 2);
+    table.shard_by = text ? read_shard_by(table, list) : std::vector<std::int16_t>();
+}
+
+schema::object_id read_beside(session_context& session, std::string const& text) {
+    std::vector<std::string> const parts = schema::split_name(text);
+    if (parts.size() > 2) throw error(errc::invalid_name, "invalid value for option \"beside\": \"" + text + '"');
+    auto const found = session.names().find(parts.size() > 1 ? parts.front() : "", parts.back());
+    if (!found) throw error(errc::undefined_table, "relation \"" + text + "\" named in beside does not exist");
+    if (found->type != schema::relation_type::table || found->id < schema::first_user_id)
+        throw error(errc::wrong_object_type, '"' + text + "\" named in beside is not a table of a user");
+    return found->id;
+}
+
+/// Keys may still be missing, because pg_dump adds them last.
+void check_beside(schema::catalog const& catalog, schema::table_descriptor const& table) {
+    auto const other = catalog.table(table.beside);
+    if (!other) return;
+    auto const refusal = [&](std::string detail) {
+        return error(errc::invalid_table_definition,
+                     "table \"" + table.name + "\" cannot be stored beside table \"" + other->name + '"')
+            .with_detail(std::move(detail));
+    };
+    if (table.place == schema::table_place::everywhere || other->place == schema::table_place::everywhere)
+        throw refusal("A table that is everywhere has no shards.");
+    if (schema::is_temporary(*other) && !schema::is_temporary(table)) throw refusal("That table is temporary.");
+    std::set<schema::object_id> seen{table.id};
+    for (auto next = other; next; next = catalog.table(next->beside)) {
+        if (!seen.insert(next->id).second) throw refusal("The option beside would form a cycle.");
+    }
+    if (table.primary_key() != nullptr && other->primary_key() != nullptr && !can_lie_beside(catalog, table, *other))
+        throw refusal("Its shard key does not begin with columns of the same types as that table's shard key.");
+}
+
 schema::table_place read_table_place(std::string const& name) {
     auto const found = std::ranges::find(table_place_names, name);
     if (found != std::end(table_place_names)) return static_cast<schema::table_place>(found - table_place_names);
@@ -77,13 +119,14 @@ void add_definition_notices(exec::sql_transaction& transaction, schema::catalog 
 
 }  // namespace
 
-bool set_place_options(schema::table_descriptor& table, ast_list options, option_clause clause) {
+bool set_place_options(session_context& session, schema::table_descriptor& table, ast_list options,
+                       option_clause clause) {
     bool const resets = clause == option_clause::reset, was_everywhere = table.place == schema::table_place::everywhere;
     bool has_one = false;
     for (ast option : options) {
         std::string_view const name = option.text("defname");
-        if (name == "shard_by")
-            table.shard_by = resets ? std::vector<std::int16_t>() : read_shard_by(table, place_option_text(option));
+        if (name == "shard_by") set_shard_by(table, resets ? std::nullopt : std::optional(place_option_text(option)));
+        else if (name == "beside") table.beside = resets ? 0 : read_beside(session, place_option_text(option));
         else if (name == "place")
             table.place = resets ? schema::table_place::anywhere : read_table_place(place_option_text(option));
         else continue;
@@ -96,12 +139,14 @@ bool set_place_options(schema::table_descriptor& table, ast_list options, option
     return has_one;
 }
 
-std::vector<std::string> place_options(schema::table_descriptor const& table) {
+std::vector<std::string> place_options(schema::catalog const& catalog, schema::table_descriptor const& table) {
     std::vector<std::string> options;
-    for (std::int16_t const column : table.shard_by) {
-        (options.empty() ? options.emplace_back("shard_by=") : options.back() += ", ") +=
-            quote_name(table.columns[static_cast<std::size_t>(column)].name);
-    }
+    std::string columns;
+    for (std::int16_t const column : table.shard_by)
+        columns += (columns.empty() ? "" : ", ") + quote_name(table.columns[static_cast<std::size_t>(column)].name);
+    if (!columns.empty()) options.push_back("shard_by=" + (table.shards_by_hash ? "hash(" + columns + ')' : columns));
+    if (auto const other = catalog.table(table.beside))
+        options.push_back("beside=" + quote_name(other->schema_name) + '.' + quote_name(other->name));
     if (table.place != schema::table_place::anywhere)
         options.push_back("place=" + std::string(table_place_names[static_cast<std::size_t>(table.place)]));
     return options;
@@ -136,6 +181,12 @@ void check_place_options(schema::table_descriptor const& table) {
 
 void update_places(session_context& session, schema::catalog const& before, schema::catalog const& after,
                    schema::changed_objects const& changes) {
+    for (auto const& [kind, id] : changes) {
+        auto const table = kind == schema::record_kind::table ? after.table(id) : nullptr;
+        if (!table || table->beside == 0) continue;
+        // Later changes of the keys are not refused, because two tables cannot change at once.
+        if (auto const old = before.table(id); !old || old->beside != table->beside) check_beside(after, *table);
+    }
     if (!session.shared.replicated) return;
     update_shard_map(session.shared, *session.transaction(), session.committed_catalog(), before, after, changes);
 }

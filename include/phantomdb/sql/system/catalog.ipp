@@ -45,7 +45,7 @@ std::string attribute_numbers(type_id type, std::vector<std::int16_t> columns) {
 std::optional<std::string> options_of_relation(schema::catalog const& catalog, schema::object_id id) {
     array_builder options(type_id::text);
     if (auto const table = catalog.table(id)) {
-        std::vector<std::string> said = ddl::place_options(*table);
+        std::vector<std::string> said = ddl::place_options(catalog, *table);
         if (table->feed.keep_seconds != 0 && table->filled_by == 0)
             said.push_back("keep_changes=" + std::to_string(table->feed.keep_seconds) + "s");
         if (said.empty()) return std::nullopt;

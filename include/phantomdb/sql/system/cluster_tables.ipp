@@ -1,6 +1,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
+#include <phantomdb/sql/shards/group_shard_survey.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
 #include <phantomdb/sql/shards/shard_survey.hpp>
 
@@ -36,18 +37,28 @@ void fill_cluster(system_rows& rows) {
 /// The newest goals, with the transaction's own changes, against the members as this node sees them.
 void fill_goals(system_rows& rows) {
     if (rows.session.shared.replica == nullptr) return;
-    for (cluster::goal_verdict const& goal : shard_survey(rows).verdicts()) {
+    shard_survey const survey(rows);
+    std::vector<cluster::goal_verdict> verdicts = survey.verdicts();
+    group_shard_survey(rows, survey.root()).judge(verdicts);
+    for (cluster::goal_verdict const& goal : verdicts) {
         rows.add(goal.name, null_if_empty(goal.value), goal.is_stated, goal.is_met(), null_if_empty(goal.problem),
                  null_if_empty(goal.advice));
     }
 }
 
 void fill_shards(system_rows& rows) {
-    if (rows.session.shared.replica != nullptr) shard_survey(rows).add_shards();
+    if (rows.session.shared.replica == nullptr) return;
+    shard_survey survey(rows);
+    survey.add_shards();
+    group_shard_survey(rows, survey.root()).add_shards();
 }
 
 void fill_shard_spans(system_rows& rows) {
-    if (rows.session.shared.replica != nullptr) shard_survey(rows).add_spans();
+    if (rows.session.shared.replica == nullptr) return;
+    shard_survey survey(rows);
+    group_shard_survey groups(rows, survey.root());
+    survey.add_spans(groups.map());
+    groups.add_spans();
 }
 
 void fill_raft_groups(system_rows& rows) {
@@ -74,8 +85,8 @@ void fill_raft_groups(system_rows& rows) {
         cluster::replica_report const* const report = leader_report(survey.reports, group);
         std::set<raft::node_id> nodes;
         for (auto const& [id, host] : record.replicas) nodes.insert(host);
-        rows.add(group, node_number(facts.has_leader ? node.replicated->groups().leader_of(group) : raft::nobody),
-                 node_numbers(nodes), node_numbers(cluster::holding_nodes(record, facts)),
+        rows.add(group, node_number(facts.leader), node_numbers(nodes),
+                 node_numbers(cluster::holding_nodes(record, facts)),
                  cluster::name_of(cluster::health_of(status.picture, record, facts)), shards[group],
                  report != nullptr ? number(report->store_bytes) : nullable_datum(),
                  report != nullptr ? number(report->commits) : nullable_datum(),

@@ -146,6 +146,8 @@ private:
         add_columns(table.id, table.columns);
         for (schema::object_id const parent : table.parents)
             add(relation_at(table.id), relation_at(parent), table.is_partition() ? automatic : normal);
+        // pg_dump must create that table first.
+        if (rows_.catalog.table(table.beside)) add(relation_at(table.id), relation_at(table.beside), normal);
         for (auto const& key : table.partition_key.keys) {
             add_uses(relation_at(table.id), uses_of_expression(names_, key.expression));
             add_collation_use(relation_at(table.id), key.collation);
