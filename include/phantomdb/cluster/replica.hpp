@@ -28,7 +28,7 @@
 #pragma once
 
 #include <phantomdb/cluster/goals.hpp>
-#include <phantomdb/cluster/groups/timed_log.hpp>
+#include <phantomdb/cluster/groups/group_id.hpp>
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/raft/ready.hpp>
 #include <phantomdb/storage/any_log.hpp>
@@ -46,6 +46,9 @@
 #include <vector>
 
 namespace phantomdb::cluster {
+
+class log_times;
+class node_time;
 
 class group_transport;
 class replica_role;

@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/groups/timed_log.hpp>
 #include <phantomdb/cluster/replica_log.ipp>
 #include <phantomdb/cluster/replica_lone_commit.ipp>
 #include <phantomdb/cluster/replica_loop.ipp>

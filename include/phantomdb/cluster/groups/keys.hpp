@@ -25,6 +25,7 @@
 /// Numbers are big-endian.
 #pragma once
 
+#include <phantomdb/cluster/groups/group_id.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/mvcc/feed_records.hpp>
 #include <phantomdb/mvcc/held_records.hpp>
@@ -39,10 +40,6 @@
 #include <string_view>
 
 namespace phantomdb::cluster {
-
-using group_id = std::uint32_t;
-/// Every node has a replica of this group. It stores the catalog, the map and all objects that are not placed.
-inline constexpr group_id root_group = 0;
 
 /// A time is about the microseconds since 1970. Only the oracle makes new ones. The snapshot at T consists of the
 /// commits with times below T.
