@@ -77,7 +77,12 @@ public:
         send_commit(body_of(std::move(request), &label, most_held), true);
     }
 
-    std::string ask(std::string question) override { return call(call_kind::ask, question, options()).body; }
+    std::string ask(std::string question) override {
+        call_message reply = call(call_kind::ask, question, options());
+        // The root replica then has the time of a sequence's new state, so no commit that uses a value has a lower one.
+        if (node_attachment != nullptr) catch_up(reply);
+        return std::move(reply.body);
+    }
     std::string decide(std::string question) override {
         open();
         auto reply = calls_.call(line_, call_kind::ask, question, options());
