@@ -145,6 +145,11 @@
 #include <phantomdb/functions/temporal.ipp>
 #include <phantomdb/functions/text.ipp>
 #include <phantomdb/functions/uuids.ipp>
+#include <phantomdb/instance/archive/groups/archiver.ipp>
+#include <phantomdb/instance/archive/groups/folder.ipp>
+#include <phantomdb/instance/archive/groups/group_replay.ipp>
+#include <phantomdb/instance/archive/groups/merged_log.ipp>
+#include <phantomdb/instance/archive/groups/restore_point.ipp>
 #include <phantomdb/plan/fragments.ipp>
 #include <phantomdb/plan/optimizer.ipp>
 #include <phantomdb/server/admission.ipp>

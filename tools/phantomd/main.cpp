@@ -2,7 +2,7 @@
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/env/address.hpp>
-#include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/faults.hpp>
@@ -578,7 +578,8 @@ int main(int argument_count, char* arguments[]) {
     }
     server::event_log log(line.format, line.level);
     try {
-        if (line.ends_archiving || !line.archive.empty()) log_archive::choose(line.data, line.archive);
+        if (line.ends_archiving || !line.archive.empty())
+            log_archive::choose_for_server(line.data, line.archive, cluster_of(line).has_value());
         return serve(line, log);
     } catch (error const& failure) {
         log.write(log_level::error, "failed",

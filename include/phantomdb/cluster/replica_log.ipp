@@ -27,7 +27,20 @@ public:
     bool is_refused(storage::lsn_type) const override { return false; }
     storage::lsn_type durable() const override { return group_->applied(); }
     storage::lsn_type last() const override { return group_->applied(); }
-    void read(storage::lsn_type, storage::log_reader const&) override {}
+    /// Gives the applied entries from `from` on, or from the oldest one that is kept. Those that are no commits are empty.
+    void read(storage::lsn_type from, storage::log_reader const& reader) override {
+        constexpr std::uint64_t bytes_at_once = std::uint64_t{1} << 20;
+        for (storage::lsn_type const applied = group_->applied(); from <= applied;) {
+            std::unique_lock hold(group_->mutex_);
+            raft::log_index const end = std::min(applied, group_->log_->last_index()) + 1;
+            from = std::max(from, group_->log_->first_index());
+            if (from >= end) return;
+            std::vector<raft::entry> const entries = group_->log_->entries(from, end, bytes_at_once);
+            hold.unlock();
+            for (raft::entry const& entry : entries)
+                reader(from++, entry.kind == raft::entry_kind::command ? entry.data.view() : std::string_view());
+        }
+    }
     void truncate(storage::lsn_type below) override { group_->truncate(below); }
     storage::log_statistics statistics() const override { return group_->statistics(); }
     epoch_type epoch() const override { return group_->epoch(); }

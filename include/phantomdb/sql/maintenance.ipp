@@ -2,7 +2,7 @@
 #include <phantomdb/cluster/resting_log.hpp>
 #include <phantomdb/cluster/shards/local_shards.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
-#include <phantomdb/instance/archive/replay.hpp>
+#include <phantomdb/instance/archive/groups/group_replay.hpp>
 #include <phantomdb/instance/backup_steps.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
@@ -216,10 +216,10 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
     }
     auto const facts = verify_backup(environment, file, progress_of_step(progress, "checking the backup"));
     backup_facts restored{facts.lsn, facts.entries, facts.bytes};
-    std::optional<log_archive::replay> later;
+    std::unique_ptr<log_archive::archive_replay> later;
     if (!recovery.archive.empty())
-        later.emplace(recovery.archive.string(), facts, recovery.until,
-                      progress_of_step(progress, "checking the archive"));
+        later = log_archive::open_replay(recovery.archive.string(), file, facts, recovery.until,
+                                         progress_of_step(progress, "checking the archive"));
     building_site site(environment, inside ? env::join(target, site_name) : target + site_name);
     load(environment, file, site.in("store"), progress);
     {

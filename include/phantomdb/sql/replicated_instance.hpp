@@ -8,6 +8,7 @@
 #include <phantomdb/cluster/call_host.hpp>
 #include <phantomdb/cluster/groups/replica_host.hpp>
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/instance/archive/groups/archiver.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
@@ -52,6 +53,9 @@ public:
             if (groups().is_active()) link->node_attachment = &sequence_blocks_;
             return link;
         });
+        archiver_ = log_archive::group_archiver::open(shard_.directory(), replica_,
+                                                      replica_host_settings_of(shared).shard.on_background_event);
+        if (archiver_) archive_floor_ = archiver_->attach(cluster::root_group, shard_);
     }
     replicated_instance(replicated_instance const&) = delete;
     replicated_instance& operator=(replicated_instance const&) = delete;
@@ -61,6 +65,8 @@ public:
     cluster::group_node& groups() { return calls_.groups(); }
     node_questions& questions() { return questions_; }
     group_requests& group_wishes_heard() { return group_requests_; }
+    /// Returns null unless this node archives its logs.
+    log_archive::group_archiver const* archiver() const { return archiver_.get(); }
     /// Returns the state of this node's replicas of the groups other than the root.
     std::vector<cluster::replica_report> group_statuses() const {
         std::lock_guard const hold(host_mutex_);
@@ -69,19 +75,21 @@ public:
     /// Passes a new configuration on to the other groups.
     void configure_groups() {
         std::lock_guard const hold(host_mutex_);
-        if (host_) host_->configure(replica_host_settings_of(shared_));
+        if (host_) host_->configure(host_settings());
     }
     /// From now on transactions of other nodes are served, the other groups run, and shards are balanced.
     void take_calls() {
         calls_.serve();
         {
             std::lock_guard const hold(host_mutex_);
-            host_.emplace(replica_, shard_, groups(), replica_host_settings_of(shared_));
+            host_.emplace(replica_, shard_, groups(), host_settings());
         }
+        if (archiver_) archiver_->start(groups());
         balancer_.emplace(shared_);
     }
     /// Nothing uses the shard from here once this returns.
     void stop() {
+        if (archiver_) archiver_->stop();
         replica_.stop();
         if (host_) host_->stop();
         calls_.stop();
@@ -178,7 +186,9 @@ public:
                    cluster::number_of(*shard.holders.begin()) == cluster::number_of(joiner);
         });
     }
-    raft::log_index log_floor() const override { return calls_.shards().log_floor(); }
+    raft::log_index log_floor() const override {
+        return std::min(calls_.shards().log_floor(), archive_floor_ ? archive_floor_->load() : raft::no_limit);
+    }
     void note_distances(std::map<cluster::node_id, unsigned> members) override {
         auto const nodes = members | std::views::keys;
         groups().set_members({nodes.begin(), nodes.end()});
@@ -186,6 +196,12 @@ public:
     }
 
 private:
+    cluster::replica_host_settings host_settings() const {
+        cluster::replica_host_settings settings = replica_host_settings_of(shared_);
+        if (archiver_) settings.attach_archive = std::bind_front(&log_archive::group_archiver::attach, archiver_.get());
+        return settings;
+    }
+
     /// See `cluster::shard_services`.
     std::string answer_question(std::string_view question, exec::sql_view const& view, cluster::shard_map const&,
                                 mvcc::interrupt const& cancel) {
@@ -203,6 +219,8 @@ private:
     group_requests group_requests_;
     exec::sequence_blocks sequence_blocks_;
     cluster::call_host calls_;
+    std::unique_ptr<log_archive::group_archiver> archiver_;
+    std::shared_ptr<std::atomic<storage::lsn_type> const> archive_floor_;
     mutable std::mutex host_mutex_;  // A session may reload the configuration before `take_calls`.
     std::optional<cluster::replica_host> host_;
     std::optional<balancer> balancer_;

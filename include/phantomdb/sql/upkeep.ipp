@@ -1,4 +1,4 @@
-#include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/upkeep.hpp>
@@ -20,7 +20,7 @@ void backup_changes(sql::instance const& data, std::filesystem::path const& file
 }
 
 void archive_log(std::filesystem::path const& directory, std::filesystem::path const& folder) {
-    log_archive::choose(directory.string(), folder.string());
+    log_archive::choose_for_server(directory.string(), folder.string());
 }
 
 void recover(std::filesystem::path const& file, std::filesystem::path const& directory, recovery_target const& target,

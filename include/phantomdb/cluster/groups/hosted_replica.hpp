@@ -43,6 +43,11 @@ public:
         raft_->start(*this);
     }
 
+    /// Keeps the entries behind `floor`. It must be called before `start`.
+    void keep_for_archive(std::shared_ptr<std::atomic<storage::lsn_type> const> floor) { floor_ = std::move(floor); }
+    /// The floor lies one entry below the end of the archive.
+    bool has_unarchived_entries() const { return floor_ != nullptr && *floor_ + 1 < shard_->log().last(); }
+
     node_id id() const { return raft_->id(); }
     group_role& role() const { return role_; }
     std::shared_ptr<mvcc::local_shard> const& shard() const { return shard_; }
@@ -73,12 +78,14 @@ private:
         if (node != raft::nobody) node_.follow(role_.group(), node, term);
     }
     bool hold_writers(bool holds) override { return served_->hold_writers(holds); }
+    raft::log_index log_floor() const override { return floor_ != nullptr ? floor_->load() : raft::no_limit; }
 
     group_node& node_;
     group_role& role_;  // `raft_` owns it.
     std::shared_ptr<replica> const raft_;
     std::shared_ptr<mvcc::local_shard> shard_;
     std::shared_ptr<group_replica> served_;
+    std::shared_ptr<std::atomic<storage::lsn_type> const> floor_;
 };
 
 }  // namespace phantomdb::cluster

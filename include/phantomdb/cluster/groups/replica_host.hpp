@@ -8,12 +8,14 @@
 /// 2. A new replica's files are durable before it enters the roster, and it is in the roster before it takes part.
 /// 3. A replica of the roster whose files are missing or damaged is *lost*. It never runs again under that Raft ID.
 /// 4. A replica that the map no longer lists is stopped and leaves the roster. Its files go once nothing reads them.
+///    On a node that archives, it first runs on until the archive has its entries, because new replicas may lack them.
 #pragma once
 
 #include <phantomdb/cluster/groups/replica_report.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -31,6 +33,9 @@ struct replica_host_settings {
     std::chrono::milliseconds read_timeout{10'000};
     /// It is called for each group's store when that is opened, and when the settings change. It may be empty.
     std::function<void(mvcc::local_shard&)> configure_store{};
+    /// It is empty unless the node archives its logs. It is called before a replica starts, and returns the LSN behind
+    /// which the replica must keep its entries.
+    std::function<std::shared_ptr<std::atomic<storage::lsn_type> const>(group_id, mvcc::local_shard&)> attach_archive{};
 };
 
 /// It has a thread of its own, which sleeps while the cluster has one group. All members are thread-safe.

@@ -149,7 +149,8 @@ private:
         close_unlisted(*map);
         bool const is_done = open_listed(*map);
         for (auto const& [group, local] : replicas_) {
-            if (local.running != nullptr) local.running->role().follow(map->groups().at(group), *current_at_);
+            if (local.running != nullptr && map->groups().contains(group))
+                local.running->role().follow(map->groups().at(group), *current_at_);
         }
         divide_memory();
         return delete_unused_directories(*map) && is_done;
@@ -221,6 +222,8 @@ private:
         auto roster = roster_;
         roster[self.group] = self.id;
         record(std::move(roster));
+        if (auto const attach = settings().attach_archive)
+            opened->keep_for_archive(attach(self.group, *opened->shard()));
         opened->start(read_timeout_);
         return opened;
     }
@@ -251,11 +254,14 @@ private:
         };
         for (auto next = replicas_.begin(); next != replicas_.end();) {
             auto const& [group, local] = *next++;
-            if (is_unlisted(group, local.id)) close(group);
+            if (is_unlisted(group, local.id) && (local.running == nullptr || !local.running->has_unarchived_entries()))
+                close(group);
         }
         auto roster = roster_;
-        if (std::erase_if(roster, [&](auto const& entry) { return is_unlisted(entry.first, entry.second); }) > 0)
-            record(std::move(roster));
+        auto const is_closed = [&](auto const& entry) {
+            return is_unlisted(entry.first, entry.second) && !replicas_.contains(entry.first);
+        };
+        if (std::erase_if(roster, is_closed) > 0) record(std::move(roster));
     }
 
     void close(group_id group) {
@@ -273,6 +279,7 @@ private:
         std::erase_if(closed_, [](auto const& entry) { return entry.second.use_count() == 1; });
         std::set<std::filesystem::path> used;
         for (auto const& [group, id] : listed_in(map)) used.insert(directory_of(group, id));
+        for (auto const& [group, local] : replicas_) used.insert(directory_of(group, local.id));
         for (auto const& [directory, shard] : closed_) used.insert(directory);
         for (std::filesystem::path const& group : numbered_directories(folder_)) {
             for (std::filesystem::path const& directory : numbered_directories(group)) {

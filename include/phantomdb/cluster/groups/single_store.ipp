@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/moment_reads.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
+#include <phantomdb/cluster/groups/single_store.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/shards/part_cursor.hpp>
 #include <phantomdb/codec/archive.hpp>
@@ -66,6 +67,41 @@ mvcc::held_content united_content(group_node& node, group_time time,
         auto const part = codec::unpack<mvcc::held_content>(result.rows.at(1).value);
         content.locks.insert(content.locks.end(), part.locks.begin(), part.locks.end());
     }
+    return held_in_single_store(std::move(content));
+}
+
+/// Returns the changes that remove from the root group's records all that only a cluster with groups understands.
+/// The backup of a cluster that archives keeps what a replay of the archive starts from.
+storage::write_batch without_groups(group_node& node, group_time time, storage::database_snapshot const& records) {
+    storage::write_batch changes;
+    // The snapshot shows staged commits as if they were merged.
+    for (std::uint32_t const object : {mvcc::staged_commits_id, schema::group_records_id})
+        changes.erase_span(storage::object_prefix(object), storage::object_end(object));
+    // Row numbers come from times, so a cluster that starts from the backup must continue above these.
+    std::string const bound = group_key(group_key_kind::bound);
+    changes.put(bound, big_endian(std::max(time, stored_number(records, bound))));
+    if (auto const identity = records.get(archive_identity_key())) {
+        changes.put(archive_identity_key(), identity->value);
+        changes.put(backup_time_key(), big_endian(time));
+        for (auto const& [key, value] : group_map::read(records)) changes.put(key, value);
+    }
+
+    mvcc::read_view<storage::database_store> const root(records, {}, nullptr);
+    for (mvcc::held_label const& label : mvcc::held_labels(root, true)) {
+        if (mvcc::is_group_commit(label.name)) {
+            changes.erase(mvcc::held_label_key(label.name));
+            changes.erase(mvcc::held_content_key(label.name));
+            continue;
+        }
+        changes.erase(prepared_groups_key(label.name));
+        changes.put(mvcc::held_content_key(label.name), codec::pack(united_content(node, time, root, label.name)));
+    }
+    return changes;
+}
+
+}  // namespace
+
+mvcc::held_content held_in_single_store(mvcc::held_content content) {
     std::erase_if(content.locks, [](auto const& lock) { return is_group_record(lock.first); });
     // A table may be locked in several groups. This keeps the strongest mode.
     std::ranges::sort(content.locks, std::greater<>());
@@ -83,31 +119,6 @@ mvcc::held_content united_content(group_node& node, group_time time,
     content.writes = writes.bytes();
     return content;
 }
-
-/// Returns the changes that remove from the root group's records all that only a cluster with groups understands.
-storage::write_batch without_groups(group_node& node, group_time time, storage::database_snapshot const& records) {
-    storage::write_batch changes;
-    // The snapshot shows staged commits as if they were merged.
-    for (std::uint32_t const object : {mvcc::staged_commits_id, schema::group_records_id})
-        changes.erase_span(storage::object_prefix(object), storage::object_end(object));
-    // Row numbers come from times, so a cluster that starts from the backup must continue above these.
-    std::string const bound = group_key(group_key_kind::bound);
-    changes.put(bound, big_endian(std::max(time, stored_number(records, bound))));
-
-    mvcc::read_view<storage::database_store> const root(records, {}, nullptr);
-    for (mvcc::held_label const& label : mvcc::held_labels(root, true)) {
-        if (mvcc::is_group_commit(label.name)) {
-            changes.erase(mvcc::held_label_key(label.name));
-            changes.erase(mvcc::held_content_key(label.name));
-            continue;
-        }
-        changes.erase(prepared_groups_key(label.name));
-        changes.put(mvcc::held_content_key(label.name), codec::pack(united_content(node, time, root, label.name)));
-    }
-    return changes;
-}
-
-}  // namespace
 
 storage::database_snapshot group_snapshot::as_single_store(storage::database_snapshot const& self) const {
     // The root snapshot may be older than the time, and would then have sequences that are behind the rows.

@@ -10,8 +10,8 @@
 namespace phantomdb::log_archive {
 
 /// From its next opening on, `directory` archives to `folder`; an empty one ends that. Both are created where they do not exist.
-/// Throws lock_file_exists while the directory is open, duplicate_file if `folder` holds anything but this directory's archive,
-/// feature_not_supported for a node of a cluster.
+/// Throws lock_file_exists while the directory is open, duplicate_file if `folder` holds anything but this directory's archive.
+/// The directory must not be a node's: see `choose_for_server`.
 void choose(std::string const& directory, std::string const& folder);
 
 /// Where `directory` archives to; empty if it does not.

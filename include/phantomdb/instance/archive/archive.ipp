@@ -195,9 +195,6 @@ void choose(std::string const& directory, std::string const& folder) {
     std::string const own_note = env::join(directory, note_in_directory),
                       other_note = env::join(folder, note_in_archive);
     if (folder.empty()) return environment.remove(own_note), environment.sync_directory(directory);
-    if (environment.exists(env::join(directory, "phantomdb.node")))
-        throw error(errc::feature_not_supported, "the log of a cluster cannot be archived")
-            .with_hint("Take incremental backups.");
 
     env::create_own_directory(environment, folder);
     std::string identity = read_note(own_note).identity;

@@ -20,7 +20,33 @@ inline std::string text_of(instant at) {
     return text;
 }
 
-class replay {
+/// The rows that a move between engines copies are in no log (mvcc/engine_moves.hpp), so they are copied here again.
+inline void repeat_move(storage::database_store& store, storage::write_batch const& batch, storage::lsn_type at) {
+    auto const on_put = [&](std::string_view key, std::string_view said) {
+        auto const object = codec::object_of_engine_record(key);
+        if (!object || !storage::is_step(said)) return;
+        store.publish(at);
+        for (std::optional<std::string> next = storage::object_prefix(*object); next;) {
+            next = store.copy_piece(*object, *next, 4096);
+            store.maintain();
+        }
+    };
+    batch.for_each(on_put, [](auto) {}, [](auto, auto) {});
+}
+
+/// Brings a store that was loaded from a backup up to a later time.
+class archive_replay {
+public:
+    virtual ~archive_replay() = default;
+    /// `store` holds the backup. It is durable afterwards.
+    virtual void apply_to(storage::database_store& store, storage::image_progress const& progress) = 0;
+    /// After `apply_to`, these return the LSN and the time of the last commit.
+    virtual storage::lsn_type lsn() const = 0;
+    virtual instant reached() const = 0;
+};
+
+/// Replays the archive of a single server.
+class replay final : public archive_replay {
 public:
     /// Reads what is needed of the archive, so that errors come before the backup is loaded. Without `until`: all of it.
     /// Throws invalid_parameter_value for a time that cannot be reached, object_not_in_prerequisite_state for another backup's archive,
@@ -62,12 +88,10 @@ public:
         }
     }
 
-    /// Of the last commit that is applied.
-    storage::lsn_type lsn() const { return to_; }
-    instant reached() const { return reached_; }
+    storage::lsn_type lsn() const override { return to_; }
+    instant reached() const override { return reached_; }
 
-    /// `store` holds the backup. It is durable afterwards.
-    void apply_to(storage::database_store& store, storage::image_progress const& progress) {
+    void apply_to(storage::database_store& store, storage::image_progress const& progress) override {
         std::size_t unsaved_bytes = 0;
         read(progress, [&](storage::lsn_type at, std::string_view bytes) {
             take_time(bytes);
@@ -107,20 +131,6 @@ private:
                 if (goes_on) throw;
             }
         }
-    }
-
-    /// The rows that a move between engines copies are in no log (mvcc/engine_moves.hpp), so they are copied here again.
-    static void repeat_move(storage::database_store& store, storage::write_batch const& batch, storage::lsn_type at) {
-        auto const on_put = [&](std::string_view key, std::string_view said) {
-            auto const object = codec::object_of_engine_record(key);
-            if (!object || !storage::is_step(said)) return;
-            store.publish(at);
-            for (std::optional<std::string> next = storage::object_prefix(*object); next;) {
-                next = store.copy_piece(*object, *next, 4096);
-                store.maintain();
-            }
-        };
-        batch.for_each(on_put, [](auto) {}, [](auto, auto) {});
     }
 
     segment_list files_;

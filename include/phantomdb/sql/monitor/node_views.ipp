@@ -6,6 +6,7 @@
 #include <phantomdb/sql/monitor/index_health.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/table/relation_size.hpp>
 
 namespace phantomdb::sql::monitor {
@@ -38,8 +39,14 @@ void fill_backups(system_rows& rows) {
 
 void fill_archive(system_rows& rows) {
     auto const& shard = *rows.session.shared.shard;
-    storage::archive_statistics const done = shard.statistics().log.archive;
+    storage::archive_statistics done = shard.statistics().log.archive;
     std::optional<std::string> folder = log_archive::folder_of(shard.directory()), file;
+    if (auto const& node = rows.session.shared.replicated; node && node->archiver() != nullptr) {
+        log_archive::archiver_status status = node->archiver()->status();
+        done = status.statistics;
+        folder = std::move(status.folder);
+        if (!status.file.empty()) file = std::move(status.file);
+    }
     if (folder->empty()) folder.reset();
     else if (!sees_everything(rows.session)) folder = hidden_text;
     if (done.segment != 0) file = storage::detail::segment_name(done.segment);

@@ -50,8 +50,8 @@ void commit_founding(mvcc::local_shard& shard, raft::node_id first_node) {
 
 void refuse_archiving_node(std::string const& directory) {
     if (log_archive::folder_of(directory).empty()) return;
-    throw error(errc::feature_not_supported, "the log of a cluster cannot be archived")
-        .with_hint("Start with --no-archive.");
+    throw error(errc::feature_not_supported, "a cluster cannot continue the WAL archive of a single server")
+        .with_hint("Start with --no-archive. Once the server is a node, start it with --archive and an empty folder.");
 }
 
 bool holds_single_server(std::string const& directory) {

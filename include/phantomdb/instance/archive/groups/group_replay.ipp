@@ -1,0 +1,226 @@
+/// @file Replays a cluster's WAL archive into one store.
+///
+/// Each change counts only if its group owned the key then, so moving a shard changes nothing in the restored store.
+#pragma once
+
+#include <phantomdb/cluster/groups/prepared.hpp>
+#include <phantomdb/cluster/groups/single_store.hpp>
+#include <phantomdb/instance/archive/groups/folder.hpp>
+#include <phantomdb/instance/archive/groups/group_replay.hpp>
+#include <phantomdb/instance/archive/groups/restore_point.hpp>
+#include <phantomdb/mvcc/staging/records.hpp>
+#include <phantomdb/storage/image_chain.hpp>
+
+#include <algorithm>
+#include <utility>
+
+namespace phantomdb::log_archive {
+
+namespace {
+
+backup_origin read_backup_origin(std::string const& file) {
+    struct records_passed : std::exception {};
+    env::native environment;
+    storage::image_chain<env::native> image(environment, file);
+    backup_origin origin;
+    origin.lsn = image.lsn();
+    try {
+        image.read_entries([&](std::string_view key, std::string_view value) {
+            if (storage::object_of(key) > schema::group_records_id) throw records_passed();
+            if (storage::object_of(key) < schema::group_records_id) return;
+            if (key == cluster::archive_identity_key()) origin.identity = value;
+            if (key == cluster::backup_time_key()) origin.time = mvcc::load_big_endian<group_time>(value);
+            if (has_kind(key, cluster::group_key_kind::map)) origin.map.emplace(key, value);
+        });
+    } catch (records_passed const&) {
+        return origin;
+    }
+    return origin;
+}
+
+/// Applies the owned changes of entries to a store, and makes them durable often enough to bound the memory.
+class owned_writer {
+public:
+    owned_writer(storage::database_store& store, merged_log const& log)
+        : store_(store), log_(log), lsn_(store.applied()) {}
+
+    void apply(group_id group, storage::write_batch const& batch) {
+        auto const put = [&](std::string_view key, std::string_view value) {
+            if (log_.owns(group, key)) pending_.put(key, value);
+            else if (is_prepared_part(key)) pending_.put(part_key(key, group), value);
+        };
+        auto const erase = [&](std::string_view key) {
+            if (log_.owns(group, key)) pending_.erase(key);
+            else if (is_prepared_part(key)) pending_.erase(part_key(key, group));
+        };
+        batch.for_each(put, erase, [&](std::string_view from, std::string_view to) { erase_span(group, from, to); });
+        flush();
+    }
+
+    /// Gives each prepared transaction of a client one record with the locks of all its groups.
+    void unite_prepared() {
+        store_.publish(lsn_);
+        mvcc::read_view<storage::database_store> const view(store_.snapshot(), {}, nullptr);
+        for (mvcc::held_label const& label : mvcc::held_labels(view)) {
+            mvcc::held_content content = mvcc::held_content_of(view, label.name);
+            auto const record = view.get(cluster::prepared_groups_key(label.name));
+            auto const others = record ? codec::unpack<cluster::prepared_groups>(*record) : cluster::prepared_groups();
+            for (group_id const group : others.groups) {
+                // A group without shards has only locks that the root group has too.
+                auto const part = view.get(part_key(mvcc::held_content_key(others.name), group));
+                if (!part) continue;
+                auto const locks = codec::unpack<mvcc::held_content>(*part).locks;
+                content.locks.insert(content.locks.end(), locks.begin(), locks.end());
+            }
+            pending_.erase(cluster::prepared_groups_key(label.name));
+            pending_.put(mvcc::held_content_key(label.name),
+                         codec::pack(cluster::held_in_single_store(std::move(content))));
+            flush();
+        }
+        pending_.erase_span(parts_prefix(), codec::prefix_end(parts_prefix()));
+        flush();
+    }
+
+    /// Returns the store's LSN.
+    storage::lsn_type checkpoint() {
+        unsaved_bytes_ = 0;
+        store_.publish(lsn_);
+        while (store_.maintain()) {
+        }
+        store_.checkpoint();
+        return lsn_;
+    }
+
+private:
+    /// The other groups hold their locks of a client's prepared transaction under a name that begins with byte 1
+    /// (cluster/groups/prepared.hpp). The store keeps these records until `unite_prepared`.
+    static bool is_prepared_part(std::string_view key) {
+        static std::string const prefix = mvcc::held_content_key("\1");
+        return key.starts_with(prefix);
+    }
+    static std::string parts_prefix() { return storage::object_prefix(schema::group_records_id) + 'h'; }
+    static std::string part_key(std::string_view key, group_id group) {
+        return parts_prefix().append(storage::object_prefix(group)).append(key);
+    }
+
+    void flush() {
+        if (pending_.empty()) return;
+        store_.add(pending_, ++lsn_);
+        if (pending_.size() == 1) repeat_move(store_, pending_, lsn_);
+        unsaved_bytes_ += pending_.bytes().size();
+        pending_.clear();
+        if (unsaved_bytes_ >= segment_bytes) checkpoint();
+    }
+
+    void erase_span(group_id group, std::string_view from, std::string_view to) {
+        auto const is_own = [&](cluster::group_shard const& shard) { return shard.group == group; };
+        for (cluster::group_span const& span : log_.map().spans_in(from, to)) {
+            std::string_view const first = std::max<std::string_view>(from, span.from);
+            std::string_view const end = to.empty() || (!span.to.empty() && span.to < to) ? span.to : to;
+            bool const owns_all =
+                span.shards.empty() ? group == cluster::root_group : std::ranges::all_of(span.shards, is_own);
+            if (owns_all) pending_.erase_span(first, end);
+            else if (std::ranges::any_of(span.shards, is_own)) erase_own_keys(group, first, end);
+        }
+    }
+
+    /// The keys of a range that is divided by hash belong to several groups.
+    void erase_own_keys(group_id group, std::string_view from, std::string_view to) {
+        constexpr std::size_t batch_bytes = std::size_t{1} << 20;
+        flush();
+        store_.publish(lsn_);
+        storage::database_snapshot const snapshot = store_.snapshot();
+        auto cursor = snapshot.cursor(from, to);
+        for (cursor.seek(from); cursor.valid() && (to.empty() || cursor.key() < to); cursor.next()) {
+            if (log_.owns(group, cursor.key())) pending_.erase(cursor.key());
+            if (pending_.bytes().size() >= batch_bytes) flush();
+        }
+    }
+
+    storage::database_store& store_;
+    merged_log const& log_;
+    storage::lsn_type lsn_;
+    storage::write_batch pending_;
+    std::size_t unsaved_bytes_ = 0;
+};
+
+class group_replay final : public archive_replay {
+public:
+    group_replay(std::string folder, backup_origin backup, std::optional<instant> until,
+                 storage::image_progress const& progress)
+        : folder_(std::move(folder)),
+          backup_(std::move(backup)),
+          point_(choose_restore_point(folder_, backup_, until, progress)) {}
+
+    storage::lsn_type lsn() const override { return lsn_; }
+    instant reached() const override { return reached_; }
+
+    void apply_to(storage::database_store& store, storage::image_progress const& progress) override {
+        merged_log log(folder_, backup_, point_.last_entries);
+        owned_writer writer(store, log);
+        // The backup has the rows of its staged commits, and later ones are applied from their merges.
+        storage::write_batch without_blocks;
+        without_blocks.erase_span(storage::object_prefix(mvcc::staged_commits_id),
+                                  storage::object_end(mvcc::staged_commits_id));
+        writer.apply(cluster::root_group, without_blocks);
+        reached_ = log.backup_mark();
+        while (archived_entry const* const entry = log.next()) {
+            log.report(progress);
+            if (entry->what != archived_entry::kind::commit || entry->committed_at >= point_.end) continue;
+            writer.apply(entry->group, entry->batch);
+            if (entry->begins_staged) apply_merges(*entry, writer);
+            if (entry->has_visible_writes) reached_ = std::max(reached_, entry->mark.value_or(reached_));
+        }
+        if (log.last_entries() != point_.last_entries) throw changed_archive();
+        writer.unite_prepared();
+        lsn_ = writer.checkpoint();
+    }
+
+private:
+    static error changed_archive() { return error(errc::data_corrupted, "the archive has changed while it was read"); }
+
+    /// The blocks of a staged commit may precede the backup, but its merges follow its record and repeat all of its
+    /// writes. They are applied at once, because the group may no longer own the keys when it merges them.
+    void apply_merges(archived_entry const& commit, owned_writer& writer) const {
+        using mvcc::staging::key_kind;
+        std::string const blocks = mvcc::staging::key_of(key_kind::block, *commit.begins_staged);
+        std::string const record = mvcc::staging::key_of(key_kind::record, *commit.begins_staged);
+        group_reader reader(group_folder(folder_, commit.group),
+                            [&](archive_position const& position) { return position.lsn <= commit.lsn; });
+        for (bool is_merged = false; !is_merged;) {
+            if (!reader.next()) throw changed_archive();
+            std::string_view rest = reader.batch();
+            if (reader.position().lsn <= commit.lsn || rest.empty()) continue;
+            batch_change const first = batch_change::take(rest);
+            if (first.what != batch_change::kind::erase || !first.key.starts_with(blocks)) continue;
+            auto const merge = storage::write_batch::from_bytes(std::string(reader.batch()));
+            writer.apply(commit.group, merge);
+            merge.for_each([](auto, auto) {}, [&](std::string_view key) { is_merged |= key == record; },
+                           [](auto, auto) {});
+        }
+    }
+
+    std::string const folder_;
+    backup_origin const backup_;
+    restore_point const point_;
+    storage::lsn_type lsn_ = 0;
+    instant reached_{};
+};
+
+}  // namespace
+
+std::unique_ptr<archive_replay> open_replay(std::string const& folder, std::string const& file,
+                                            storage::image_facts const& facts, std::optional<instant> until,
+                                            storage::image_progress const& progress) {
+    if (!is_cluster_archive(folder)) return std::make_unique<replay>(folder, facts, until, progress);
+    backup_origin backup = read_backup_origin(file);
+    // Without a time, a backup with a map has only the root group's rows, or has them as of an unknown point.
+    if (backup.identity.empty() || backup.identity != identity_of_archive(folder) ||
+        (backup.time == 0 && !backup.map.empty())) {
+        throw error(errc::object_not_in_prerequisite_state, "archive \"" + folder + "\" does not continue this backup")
+            .with_hint("Use a backup that was taken on a running node while the cluster archived there.");
+    }
+    return std::make_unique<group_replay>(folder, std::move(backup), until, progress);
+}
+
+}  // namespace phantomdb::log_archive
