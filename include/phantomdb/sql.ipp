@@ -30,6 +30,7 @@
 #include <phantomdb/cluster/groups/mover.ipp>
 #include <phantomdb/cluster/groups/node.ipp>
 #include <phantomdb/cluster/groups/oracle.ipp>
+#include <phantomdb/cluster/groups/pieces.ipp>
 #include <phantomdb/cluster/groups/prepared.ipp>
 #include <phantomdb/cluster/groups/replica.ipp>
 #include <phantomdb/cluster/groups/replica_host.ipp>
@@ -41,6 +42,7 @@
 #include <phantomdb/cluster/groups/single_store.ipp>
 #include <phantomdb/cluster/groups/snapshot.ipp>
 #include <phantomdb/cluster/groups/snapshot_bindings.ipp>
+#include <phantomdb/cluster/groups/snapshot_pieces.ipp>
 #include <phantomdb/cluster/groups/snapshot_reports.ipp>
 #include <phantomdb/cluster/groups/staged_parts.ipp>
 #include <phantomdb/cluster/groups/transaction.ipp>

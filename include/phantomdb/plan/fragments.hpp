@@ -26,6 +26,8 @@ public:
     virtual kind place_of(node table, node index) const = 0;
     /// Of two cut tables: rows that are equal in so many of their first key columns are in one piece. 0: they do not lie together.
     virtual std::size_t shared_key_columns(node table, node other) const = 0;
+    /// Returns whether the rows of a cut table's pieces alternate in key order, as they do if it is divided by a hash.
+    virtual bool interleaves(node table) const = 0;
     virtual node key_column(node table, std::size_t position) const = 0;
 
 protected:
@@ -45,6 +47,7 @@ struct fragment {
     bool is_paged =
         true;  ///< it keeps no side of a join, so the driver may stop at any key, and go on from there in another run
     std::vector<node> cut_scans{};  ///< all scans of cut tables
+    bool interleaves = false;       ///< The pieces' results must be merged by the keys of the driver.
 
     friend bool operator==(fragment const&, fragment const&) = default;
 };

@@ -124,18 +124,34 @@ private:
         };
         // A join that keeps a side cannot stop and go on, so its rows would all be in one answer.
         if (auto const& own = parts_[number]; is_cut(own) && !own->keeps_side)
-            return fragment{number, fragment::kind::rows, own->driver, true, own->homes};
+            return fragment{number, fragment::kind::rows, own->driver, true, own->homes, interleaves(*own)};
         plan_node const& p = plan_.nodes[number];
         if (p.left == none || !is_cut(parts_[p.left])) return {};
         part const& input = *parts_[p.left];
+        auto const merges = [&](node call) {
+            return is_mergeable(q_.expressions[call]) && !(interleaves(input) && keeps_one_of_equals(call));
+        };
         bool const is_aggregate = p.kind == operator_kind::aggregate && p.left_keys.count == 0 &&
-                                  std::ranges::all_of(q_.list(q_.relations[p.relation].aggregates),
-                                                      [&](node call) { return is_mergeable(q_.expressions[call]); });
+                                  std::ranges::all_of(q_.list(q_.relations[p.relation].aggregates), merges);
         bool const is_repeated = (p.kind == operator_kind::sort && p.bound != none) ||
                                  (p.kind == operator_kind::distinct && !input.keeps_side);
         if (!(is_aggregate || is_repeated) || !has_portable_expressions(number, input.sources)) return {};
-        return fragment{number, is_aggregate ? fragment::kind::aggregate : fragment::kind::repeated, input.driver,
-                        !input.keeps_side, input.homes};
+        return fragment{number,       is_aggregate ? fragment::kind::aggregate : fragment::kind::repeated,
+                        input.driver, !input.keeps_side,
+                        input.homes,  interleaves(input)};
+    }
+
+    bool interleaves(part const& input) const { return places_.interleaves(table_of(input.driver).table); }
+
+    /// Returns whether the aggregate picks by the order of the rows among values that are equal and yet look different,
+    /// as `min` does between 1.0 and 1.00.
+    bool keeps_one_of_equals(node call) const {
+        expression const& e = q_.expressions[call];
+        std::string_view const name = signature_of(e.aggregate).name;
+        if (name != "min" && name != "max") return false;
+        sql_type const type = q_.expressions[q_.list(e.arguments)[0]].type;
+        if (type.id == type_id::numeric) return type.modifier < 0;
+        return physical_of(type.id) != physical::integer && type.id != type_id::text && type.id != type_id::varchar;
     }
 
     std::optional<part> part_of(node number) const {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <phantomdb/cluster/call_host.hpp>
+#include <phantomdb/cluster/groups/pieces.hpp>
 #include <phantomdb/cluster/groups/replica_host.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/archive/groups/archiver.hpp>
@@ -56,6 +57,7 @@ public:
         archiver_ = log_archive::group_archiver::open(shard_.directory(), replica_,
                                                       replica_host_settings_of(shared).shard.on_background_event);
         if (archiver_) archive_floor_ = archiver_->attach(cluster::root_group, shard_);
+        cluster::serve_pieces(groups(), [this](auto const&... asked) { return answer_piece(asked...); });
     }
     replicated_instance(replicated_instance const&) = delete;
     replicated_instance& operator=(replicated_instance const&) = delete;
@@ -208,7 +210,13 @@ private:
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
         if (node_questions::recognizes(question)) return questions_.answer(question, cancel);
         if (group_requests::recognizes(question)) return group_requests_.answer(question, group_statuses());
-        return answer_fragment(shard_, question, view, cancel);
+        return answer_fragment(shard_, question, view, {}, cancel);
+    }
+    /// See `cluster::piece_service`.
+    std::string answer_piece(std::string_view question, storage::database_snapshot const& rows,
+                             cluster::key_filter const& owns, mvcc::interrupt const& cancel) {
+        if (!ready_.load(std::memory_order_acquire)) throw cluster::not_served_here();
+        return answer_fragment(shard_, question, exec::sql_view(rows, {}, nullptr), owns, cancel);
     }
 
     instance::shared_state& shared_;

@@ -142,7 +142,7 @@ enum class group_request_kind : std::uint8_t {
     waits,    ///< nothing; a vector of `lock_wait_edges`
     // These are served through `group_node::serve`.
     changes,   ///< for moving shards
-    fragment,  ///< for distributed queries
+    fragment,  ///< `piece_request`; `piece_reply`
     status,    ///< for the rebalancer and the system views
     archive,   ///< for the WAL archive
     merge,     ///< for large transactions
@@ -204,10 +204,12 @@ struct read_request {
     std::optional<std::pair<std::string, std::string>> range;
     bool is_backward = false;
     std::uint64_t page_bytes = 0;
+    /// These are sorted and of one object, and the reply has the first page of each. `range` is absent then.
+    std::vector<std::pair<std::string, std::string>> first_ranges;
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & point & claims & keys & range & is_backward & page_bytes;
+        archive & point & claims & keys & range & is_backward & page_bytes & first_ranges;
     }
 };
 
@@ -218,10 +220,11 @@ struct read_result {
     std::vector<storage::lsn_type> late_commits;  ///< These lie behind the position, and were read all the same.
     std::vector<found_row> rows;
     row_page page;
+    std::vector<row_page> first_pages;
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & is_moved & position & barrier & epoch & schema_version & late_commits & rows & page;
+        archive & is_moved & position & barrier & epoch & schema_version & late_commits & rows & page & first_pages;
     }
 };
 

@@ -323,7 +323,9 @@ std::string group_node::ask(group_id group, group_request_kind kind, std::string
 pending_call group_node::send(raft::node_id node, group_id group, group_request_kind kind, std::string body) {
     shard_request request{request_kind::group};
     request.question = codec::pack(group_request{group, time_->now(), kind, std::move(body)});
-    if (kind == group_request_kind::read || kind == group_request_kind::follow) ++counters_.calls;
+    bool const reads =
+        kind == group_request_kind::read || kind == group_request_kind::follow || kind == group_request_kind::fragment;
+    if (reads && node != self_) ++counters_.calls;
     return caller_->call({node}, 0, request, limits_.request_silence);
 }
 

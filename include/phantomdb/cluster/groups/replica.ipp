@@ -167,6 +167,10 @@ read_result group_replica::read(opened_moment const& opened, read_request const&
     bool const reads_version = opened.time == newest_time;
     std::string const version_key = group_key(group_key_kind::schema_version);
     wanted_keys wanted{request.keys, request.range};
+    for (auto const& range : request.first_ranges) {
+        if (!wanted.range) wanted.range = range;
+        wanted.range->second = std::max(wanted.range->second, range.second);
+    }
     if (reads_version) wanted.keys.push_back(version_key);
     for (shard_claim const& claim : request.claims) wanted.keys.push_back(ownership_key(claim.number));
     std::ranges::sort(wanted.keys);
@@ -199,6 +203,8 @@ read_result group_replica::read(opened_moment const& opened, read_request const&
     if (request.range)
         result.page =
             page_of(snapshot, request.range->first, request.range->second, request.is_backward, request.page_bytes);
+    for (auto const& [from, to] : request.first_ranges)
+        result.first_pages.push_back(page_of(snapshot, from, to, false, request.page_bytes));
     return result;
 }
 

@@ -9,6 +9,7 @@
 #include <phantomdb/cluster/groups/messages.hpp>
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/snapshot_reports.hpp>
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/cluster/shards/part_cursor.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 
@@ -45,7 +46,9 @@ struct group_reads {
 
 /// It is thread-safe. Reads throw 57P03 if a group has no leader, and `serialization_failure` if the state is no longer
 /// kept or if DDL has changed the table between the root snapshot and the time.
-class group_snapshot final : public mvcc::group_rows, private part_source<storage::database_snapshot> {
+class group_snapshot final : public mvcc::group_rows,
+                             public placed_rows,
+                             private part_source<storage::database_snapshot> {
 public:
     /// Unless one of the next three is called before the first read, it reads all groups at a time from the oracle.
     group_snapshot(group_node& node, storage::database_snapshot root);
@@ -98,10 +101,21 @@ public:
     bool is_at_hand(std::string_view key) const override;
     bool is_unwritten_since(std::string_view, storage::lsn_type) const override { return false; }
     std::uint64_t serial() const override { return serial_; }
-    routed_rows const* stored_rows() const override { return nullptr; }
+
+    // ---- placed_rows, in snapshot_pieces.ipp ----
+
+    /// These two do nothing unless the snapshot reads at a time.
+    void fetch_ahead(std::vector<std::string> const& keys) const override;
+    void fetch_ahead(std::vector<key_range> const& ranges) const override;
+    double remote_share(std::uint32_t object) const override;
+    object_placement placement_of(std::uint32_t object) const override;
+    std::vector<std::string> split_points(std::uint32_t family) const override;
+    std::vector<placed_range> ranges_of(std::span<key_range const> keys) const override;
+    std::unique_ptr<piece_call> ask(piece_question question) const override;
 
 private:
     enum class read_mode : std::uint8_t { at_time, one_group, attempt, newest, own_replicas };
+    class call_to_piece;
     struct binding {
         storage::lsn_type position = 0, barrier = 0;
         std::shared_ptr<group_replica> replica;  // It is null unless this node has the state.
@@ -127,6 +141,13 @@ private:
     void enter_groups(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t page_bytes) const;
     static request_list requests_for(group_span const& span, std::string_view from, std::string_view to);
     std::optional<storage::database_snapshot> local_range(group_id group, read_request request, key_range range) const;
+    /// Joins the pages that several groups have sent for one range, as far as all of them reach.
+    static std::shared_ptr<fetched_page const> merge_pages(group_span const& span, key_range range, bool is_backward,
+                                                           std::vector<std::pair<group_id, row_page>> answers);
+
+    // In snapshot_pieces.ipp.
+    bool reads_one_time() const;
+    std::shared_ptr<group_map const> map_of_placements(std::uint32_t object) const;
 
     // In snapshot_bindings.ipp: how a request reaches a replica.
     std::vector<read_result> read_all(request_list& requests) const;
@@ -163,9 +184,11 @@ private:
     mutable bool has_read_root_directly_ = false;  // It has read a client's record before it had a time.
     mutable std::map<group_id, shared_binding> bindings_;
     mutable std::map<group_id, group_reads> reads_;
-    mutable cached_rows cache_;
+    // Prefetched index entries must outlast the fetch of their rows, so a full cache is kept for one more round.
+    mutable cached_rows cache_, older_cache_;
     mutable std::size_t cache_bytes_ = 0;
     mutable std::vector<storage::database_snapshot> column_sources_;
+    mutable page_cache first_pages_{node_.limits().pages.cache_bytes};
 };
 
 }  // namespace phantomdb::cluster

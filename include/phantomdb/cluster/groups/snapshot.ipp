@@ -28,9 +28,13 @@ std::uint32_t family_of(group_map const& map, std::uint32_t object) {
     return rule != nullptr ? rule->family : 0;
 }
 
-/// Joins the pages that several groups have sent for one range, as far as all of them reach.
-std::shared_ptr<fetched_page const> merge_pages(group_span const& span, key_range range, bool is_backward,
-                                                std::vector<std::pair<group_id, row_page>> answers) {
+}  // namespace
+
+std::shared_ptr<fetched_page const> group_snapshot::merge_pages(group_span const& span, key_range range,
+                                                                bool is_backward,
+                                                                std::vector<std::pair<group_id, row_page>> answers) {
+    if (answers.size() == 1)
+        return std::make_shared<fetched_page>(std::move(range), std::move(answers.front().second), is_backward);
     std::vector<std::unique_ptr<fetched_page const>> pages;
     pages.reserve(answers.size());
     for (auto& [group, page] : answers)
@@ -57,8 +61,6 @@ std::shared_ptr<fetched_page const> merge_pages(group_span const& span, key_rang
     for (auto const& [row, lsn] : rows) add_row(all, row.key, row.value, lsn);
     return std::make_shared<fetched_page>(std::move(range), std::move(all), false);
 }
-
-}  // namespace
 
 group_snapshot::group_snapshot(group_node& node, storage::database_snapshot root)
     : node_(node), root_(std::move(root)), serial_(next_snapshot_serial()), entry_(node.reports()) {}
@@ -252,7 +254,8 @@ bool group_snapshot::find_cached(std::string_view key, std::optional<storage::st
         if (entry != rows.end()) value = entry->second;
         return entry != rows.end();
     };
-    return (locks_ != nullptr && find_in(locks_->rows, locks_->mutex)) || find_in(cache_, mutex_);
+    return (locks_ != nullptr && find_in(locks_->rows, locks_->mutex)) || find_in(cache_, mutex_) ||
+           find_in(older_cache_, mutex_);
 }
 
 bool group_snapshot::is_at_hand(std::string_view key) const {
@@ -311,7 +314,7 @@ void group_snapshot::fetch_keys(std::span<std::string_view const> keys, std::vec
     std::vector<read_result> results = read_all(requests);
     std::lock_guard const hold(mutex_);
     if (cache_bytes_ > node_.limits().pages.page_bytes) {
-        cache_.clear();
+        older_cache_ = std::exchange(cache_, {});
         cache_bytes_ = 0;
     }
     for (std::size_t index = 0; index < results.size(); ++index) {
@@ -369,6 +372,7 @@ void group_snapshot::enter_groups(cursor_part<storage::database_snapshot>& part,
     part.limit_to(span.from, span.to);
     require_definition(storage::object_of(part.from));
     key_range range(part.from, part.to);
+    if (auto page = is_forward ? first_pages_.find(0, range) : nullptr) return part.enter_page(std::move(page), true);
     request_list requests = requests_for(span, part.from, part.to);
     if (requests.size() == 1) {
         if (auto local = local_range(requests.front().first, requests.front().second, range)) {
@@ -383,9 +387,6 @@ void group_snapshot::enter_groups(cursor_part<storage::database_snapshot>& part,
         request.page_bytes = page_bytes;
     }
     std::vector<read_result> results = read_all(requests);
-    if (results.size() == 1)
-        return part.enter_page(
-            std::make_shared<fetched_page>(std::move(range), std::move(results.front().page), !is_forward), is_forward);
     std::vector<std::pair<group_id, row_page>> pages;
     pages.reserve(results.size());
     for (std::size_t i = 0; i < results.size(); ++i) pages.emplace_back(requests[i].first, std::move(results[i].page));

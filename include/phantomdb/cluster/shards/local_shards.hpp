@@ -154,7 +154,7 @@ public:
 
     /// Fills in `newest`, `snapshots`, `former_holders` and `has_map`.
     void describe(shard_report& report) {
-        std::vector<std::shared_ptr<placed_rows const>>
+        std::vector<std::shared_ptr<shard_rows const>>
             open;  // the last owner may be this one, and must not be under the mutex
         std::lock_guard const hold(mutex_);
         report.newest = store_->applied();
@@ -330,7 +330,7 @@ private:
     std::shared_ptr<shard_map const> map_;  // as of the store's snapshot
     past<snapshot_type> past_;
     std::shared_ptr<shard_caller> caller_;
-    mutable std::vector<std::weak_ptr<placed_rows const>> open_snapshots_;  // by rising positions
+    mutable std::vector<std::weak_ptr<shard_rows const>> open_snapshots_;  // by rising positions
 };
 
 }  // namespace phantomdb::cluster

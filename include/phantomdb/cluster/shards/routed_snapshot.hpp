@@ -3,7 +3,7 @@
 #pragma once
 
 #include <phantomdb/cluster/shards/part_cursor.hpp>
-#include <phantomdb/cluster/shards/placed_rows.hpp>
+#include <phantomdb/cluster/shards/shard_rows.hpp>
 
 #include <algorithm>
 #include <memory>
@@ -22,11 +22,11 @@ enum class shown_keys : std::uint8_t {
 };
 
 template <class Snapshot>
-class routed_snapshot final : public placed_rows, private part_source<Snapshot> {
+class routed_snapshot final : public shard_rows, private part_source<Snapshot> {
 public:
     routed_snapshot(Snapshot local, std::shared_ptr<shard_map const> map, std::shared_ptr<shard_access> access,
                     std::shared_ptr<shard_caller> caller, shown_keys shown = shown_keys::all)
-        : placed_rows(local.lsn(), std::move(map), std::move(access), std::move(caller)),
+        : shard_rows(local.lsn(), std::move(map), std::move(access), std::move(caller)),
           local_(std::move(local)),
           shown_(shown) {}
 

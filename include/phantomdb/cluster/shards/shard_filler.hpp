@@ -122,7 +122,7 @@ private:
     bool copy_page(std::uint64_t number, std::uint64_t id, fill_progress& fill) {
         auto paused = shard_.pause_applying();
         auto const snapshot = local_.snapshot();
-        placed_rows const* const rows = placed_rows_of(snapshot);
+        shard_rows const* const rows = shard_rows_of(snapshot);
         placed_shard const* const shard = rows != nullptr ? rows->map().find(number) : nullptr;
         if (shard == nullptr || !shard->fillers.contains(rows->self()) || shard->fillers.at(rows->self()) != id)
             return false;

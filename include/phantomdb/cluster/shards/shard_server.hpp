@@ -19,7 +19,7 @@
 
 namespace phantomdb::cluster {
 
-/// Answers what `placed_rows::ask` was given. `view` is this node's own store as of the asker's snapshot: only common keys and those
+/// Answers what `shard_rows::ask` was given. `view` is this node's own store as of the asker's snapshot: only common keys and those
 /// of the shards that the question is about may be read. Called by tasks, many at a time, and perhaps twice for one question. What it
 /// throws reaches the asker.
 template <class Store>

@@ -29,7 +29,10 @@ compiled plan_compiler::scan_of_piece(node number, dynamic_bounds bounds) {
         auto const [list, column] = plan::listed_values(q_, p.any_of, r.source);
         values.emplace(row_of(list.values, {}), list.in_array, column);
     }
-    output_layout const layout = table_columns(r.source);
+    output_layout layout = table_columns(r.source);
+    // The key comes first, because `stored_chunks` takes a scan that ends with it for the input of a change.
+    if (number == inside_->fragment.driver && inside_->key_column && inside_->key_in(layout) < 0)
+        layout = output_layout{{*inside_->key_column}, {{type_id::bytea}}} + layout;
     std::unique_ptr<piece_scan> scan(new piece_scan{{*tables_[r.table].layout, p, std::move(bounds), std::move(values)},
                                                     chunks_of(layout, r.source),
                                                     inside_->piece.get(),
@@ -60,7 +63,8 @@ compiled plan_compiler::partly_aggregated(node number) {
     reading const own(*this, p);
     compiled child = compile(p.left);
     output_layout layout = columns_of_source(r.source);
-    counted_aggregates states{partial_calls(r, child.layout, layout), &inside_->piece->groups};
+    counted_aggregates states{partial_calls(r, child.layout, layout), inside_->piece.get(),
+                              inside_->key_in(child.layout)};
     auto group_keys = keys(q_.list(r.expressions), child.layout);
     using operation = hash_aggregate<any_operator, chunk_flow::key_reader, counted_aggregates, chunk_flow::emitters>;
     return {detail::erased<operation>(none, std::move(child.run), std::move(group_keys), std::move(states),
@@ -95,16 +99,25 @@ compiled plan_compiler::merged(node number, compiled parts) {
 
 fragment_operators plan_compiler::operators_of(plan::fragment const& fragment,
                                                std::vector<std::pair<node, node>> const* columns) {
-    plan::operator_kind const top = plan_.nodes[fragment.root].kind;
-    fragment_operators operators{fragment, top != plan::operator_kind::aggregate && top != plan::operator_kind::sort};
+    plan::plan_node const &top = plan_.nodes[fragment.root], &driver = plan_.nodes[fragment.driver];
+    bool const is_aggregate = fragment.form == plan::fragment::kind::aggregate;
+    fragment_operators operators{fragment, !is_aggregate && top.kind != plan::operator_kind::sort, driver.reverse};
     if (columns != nullptr) {
         trims_columns_ = true;
         read_above_.insert(columns->begin(), columns->end());
     }
+    if (fragment.interleaves && (!is_aggregate || q_.relations[top.relation].expressions.count != 0)) {
+        node const source = q_.relations[driver.relation].source;
+        operators.key_column.emplace(source, static_cast<node>(q_.columns_of(source).size()));
+    }
+    bool const adds_key = operators.key_column && read_above_.insert(*operators.key_column).second;
     inside_ = &operators;
-    compiled whole =
-        fragment.form == plan::fragment::kind::aggregate ? partly_aggregated(fragment.root) : compile(fragment.root);
+    compiled whole = is_aggregate ? partly_aggregated(fragment.root) : compile(fragment.root);
     inside_ = nullptr;
+    if (adds_key) read_above_.erase(*operators.key_column);
+    operators.key_position = operators.key_in(whole.layout);
+    require_compilable(is_aggregate || !fragment.interleaves || operators.key_position >= 0,
+                       "a fragment lacks its key");
     if (fragment.form == plan::fragment::kind::repeated) whole.run.leave_uncounted();
     auto const add = [&](int position) {
         require_compilable(position >= 0, "a fragment lacks a column");
@@ -135,9 +148,14 @@ compiled plan_compiler::gathered(plan::fragment const& fragment) {
     fragment_operators here = operators_of(fragment, nullptr);
     output_layout const layout = here.layout;
     fragment_code code{{}, fragment, layout.columns, {}, {}};
+    std::set<std::uint32_t> objects;
     for (node const scan : scans_of(fragment)) {
         node const table = q_.relations[plan_.nodes[scan].relation].table;
-        code.tables.emplace(table, *tables_[table].layout->table);
+        schema::table_layout const& read = *tables_[table].layout;
+        code.tables.emplace(table, *read.table);
+        if (scan != fragment.driver) objects.insert(read.table->id);
+        if (node const index = plan_.nodes[scan].index; index != none && !read.indexes[index].primary)
+            objects.insert(read.indexes[index].id);
     }
     auto const add_parameters = [&](auto const& self, node number) -> void {
         query::expression const& e = q_.expressions[number];
@@ -148,8 +166,8 @@ compiled plan_compiler::gathered(plan::fragment const& fragment) {
         for (node const e : plan::expressions_of_operator(q_, plan_, number)) add_parameters(add_parameters, e);
     });
     auto image = [query = q_, plan = plan_] { return plan_image(query, plan); };
-    return {detail::erased<gather>(none, std::move(here), std::move(code), std::move(image),
-                                   plan_.nodes[fragment.driver].reverse, above_.limited || above_.repeated),
+    fragment_caller caller(std::move(code), std::move(image), {objects.begin(), objects.end()});
+    return {detail::erased<gather>(none, std::move(here), std::move(caller), above_.limited || above_.repeated),
             layout};
 }
 

@@ -8,6 +8,7 @@
 #include <phantomdb/exec/operators/limit.hpp>
 #include <phantomdb/exec/operators/project.hpp>
 #include <phantomdb/exec/operators/table_scan.hpp>
+#include <phantomdb/exec/spread/fragment_operators.hpp>
 #include <phantomdb/exec/vector/checked_regex.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/common.hpp>
@@ -309,12 +310,16 @@ compiled plan_compiler::simple(node number) {
             std::vector<any_expression> parts;
             auto round = with_sharing(q_.list(r.expressions),
                                       [&] { parts = expressions(q_.list(r.expressions), child.layout); });
+            output_layout layout = columns_of_source(r.source);
+            if (int const key = inside_ != nullptr ? inside_->key_in(child.layout) : -1; key >= 0) {
+                parts.push_back(std::make_unique<column_expression>(key, child.layout.types[key]));
+                layout.add(child.layout.columns[key].first, child.layout.columns[key].second, child.layout.types[key]);
+            }
             chunk_flow::projection columns(std::move(parts));
             columns.round = std::move(round);
             for (node e : q_.list(r.expressions)) columns.is_volatile |= is_volatile(e);
             using operation = project<any_operator, chunk_flow::projection>;
-            return {detail::erased<operation>(number, std::move(child.run), std::move(columns)),
-                    columns_of_source(r.source)};
+            return {detail::erased<operation>(number, std::move(child.run), std::move(columns)), std::move(layout)};
         }
         case operator_kind::sort: {
             compiled child = input_of(number);
@@ -359,6 +364,8 @@ compiled plan_compiler::simple(node number) {
                 reader = keys(plan_.list(p.left_keys), child.layout);
             } else if (r.expressions.count != 0) {
                 reader = keys(q_.list(r.expressions), child.layout);
+            } else if (inside_ != nullptr && inside_->key_in(child.layout) >= 0) {
+                reader = inside_->columns_but_key(child.layout);
             }
             bool const is_whole_row = reader.size() == 0;
             keyed_layout layout{child.layout.types, is_whole_row ? child.layout.types : reader.types(), is_whole_row,

@@ -25,7 +25,7 @@
 namespace phantomdb::exec {
 
 /// To be raised with any change to these messages, to the states of aggregates, or to what a member of the IR or of a plan means.
-inline constexpr int fragment_format = 3;
+inline constexpr int fragment_format = 4;
 
 /// Differs between builds that could understand a plan differently: by their version, their lists of functions, or their collations.
 inline std::uint64_t build_fingerprint() {
@@ -94,15 +94,14 @@ struct fragment_code {
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
         archive & image.arrays & fragment.root & fragment.form & fragment.driver & fragment.is_paged;
-        archive & fragment.cut_scans & columns & tables & parameters;
+        archive & fragment.cut_scans & fragment.interleaves & columns & tables & parameters;
     }
 };
 
 struct fragment_request {
     std::string code;        ///< archive of `fragment_code`
     std::string parameters;  ///< cells
-    piece_bounds bounds;
-    std::uint64_t rows_to_read = 0;
+    page_order order;
     std::string zone;
     format_settings formats;  ///< but for its pointers
     std::int64_t transaction_timestamp = 0, statement_timestamp = 0;
@@ -110,8 +109,7 @@ struct fragment_request {
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & code & parameters & bounds & rows_to_read & zone & transaction_timestamp & statement_timestamp &
-            timing;
+        archive & code & parameters & order & zone & transaction_timestamp & statement_timestamp & timing;
         archive & formats.now & formats.extra_float_digits & formats.bytea_output & formats.order & formats.dates &
             formats.intervals & formats.refuses_array_nulls & formats.quotes_all_identifiers & formats.localized &
             formats.requires_xml_documents;
@@ -155,7 +153,7 @@ struct fragment_page {
     };
 
     std::uint64_t rows = 0;
-    std::string cells;                 ///< row after row: exec/spread/cells.hpp
+    std::string cells;                 ///< row after row: exec/spread/cells.hpp and `page_order::has_keys`
     std::optional<piece_bounds> rest;  ///< nothing: this is the piece's last page
     std::optional<row_failure> failure;
     std::vector<operator_count> operators;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/spread/cells.hpp>
+#include <phantomdb/exec/spread/piece_scan.hpp>
 #include <phantomdb/exec/vector/chunk_aggregates.hpp>
 #include <phantomdb/functions/numeric_aggregates.hpp>
 #include <phantomdb/plan/fragments.hpp>
@@ -74,17 +75,28 @@ inline aggregate_halves const* halves_of(aggregate_id id) {
     return entry != all->end() ? &entry->second : nullptr;
 }
 
-/// `chunk_aggregates` that keep `*groups` at their number of groups.
+/// These are `chunk_aggregates` that tell the piece how many groups they have, and where each began.
 struct counted_aggregates {
     chunk_aggregates recipe;
-    std::size_t* groups;
+    piece_run* piece;
+    int key_position;  ///< The input has the driver's key in this column. It is -1 if there is none.
 
     struct states : chunk_aggregates::states {
-        states(chunk_aggregates& from, std::size_t* counter) : chunk_aggregates::states(from), groups(counter) {}
-        void grow(std::size_t count) { chunk_aggregates::states::grow(*groups = count); }
-        std::size_t* groups;
+        explicit states(counted_aggregates& from)
+            : chunk_aggregates::states(from.recipe),
+              piece(from.piece),
+              key_position(from.piece->order.has_keys ? from.key_position : -1) {}
+        void grow(std::size_t count) { chunk_aggregates::states::grow(piece->groups = count); }
+        void assign(chunk_row const& row, std::uint32_t group) {
+            if (key_position >= 0 && group == piece->first_keys.size())
+                piece->first_keys.emplace_back(row.at(static_cast<std::size_t>(key_position)).value.t);
+            chunk_aggregates::states::assign(row, group);
+        }
+
+        piece_run* piece;
+        int key_position;
     };
-    states make() { return {recipe, groups}; }
+    states make() { return states(*this); }
 };
 
 }  // namespace phantomdb::exec

@@ -1,6 +1,7 @@
 /// @file Defines `piece_scan`, the scan of a cut table inside a fragment, and `piece_run`, which holds it to one piece and one page.
 #pragma once
 
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 
 #include <algorithm>
@@ -20,6 +21,20 @@ struct piece_bounds {
     }
 };
 
+/// Says which page of a piece is wanted.
+struct page_order {
+    piece_bounds bounds;
+    std::uint64_t rows_to_read = 0;  ///< The page ends once the driver has read so many, and something has come of it.
+    /// The page is for a `piece_merge`: each row begins with a key of the driver, and the rows are sorted by it. Such a
+    /// page may be empty, because the other pieces may have all that a LIMIT needs.
+    bool has_keys = false;
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & bounds & rows_to_read & has_keys;
+    }
+};
+
 /// What the operators of a fragment share while it runs once.
 struct piece_run {
     /// A page ends with the chunk of the driver that exceeds one of these.
@@ -27,17 +42,18 @@ struct piece_run {
     /// A join can give any number of rows for one chunk, and some fragments have no pages.
     static constexpr std::size_t most_bytes = std::size_t{32} << 20;
 
-    piece_bounds bounds;
+    page_order order;
+    cluster::key_filter owns;
     bool is_paged = false;
-    std::uint64_t rows_to_read = 0;  ///< the page ends once the driver has read so many, and something has come of it
 
     std::uint64_t rows_read = 0, rows_given = 0;
     std::size_t bytes_given = 0, groups = 0;
-    std::optional<piece_bounds> rest;  ///< where the driver has stopped early
+    std::optional<piece_bounds> rest;     ///< where the driver has stopped early
+    std::vector<std::string> first_keys;  ///< With `has_keys`, an aggregate notes the key of each group's first row.
 
     bool is_full() const {
-        return is_paged &&
-               (bytes_given >= page_bytes || groups >= page_groups || (rows_given > 0 && rows_read >= rows_to_read));
+        bool const has_enough = (rows_given > 0 || order.has_keys) && rows_read >= order.rows_to_read;
+        return is_paged && (bytes_given >= page_bytes || groups >= page_groups || has_enough);
     }
 };
 
@@ -96,14 +112,20 @@ struct piece_scan {
     template <class Sink>
     flow_signal run(dynamic_context& context, Sink&& sink) {
         key_span const table = whole_table(spans.layout());
-        std::string const from = table.from + piece->bounds.from;
-        std::string const to = piece->bounds.to.empty() ? table.to : table.from + piece->bounds.to;
+        piece_bounds const& bounds = piece->order.bounds;
+        std::string const from = table.from + bounds.from;
+        std::string const to = bounds.to.empty() ? table.to : table.from + bounds.to;
         sql_view const& view = context.shared.view;
         scan_counter<dynamic_context> counter;
         flow_signal signal = flow_signal::more;
+        std::vector<cluster::key_range> ranges;
         for (key_span const& span : spans.evaluate(context)) {
             std::string const &low = std::max(span.from, from), &high = std::min(span.to, to);
-            if (low >= high) continue;
+            if (low < high) ranges.emplace_back(low, high);
+        }
+        for (std::size_t i = 0, fetched = 0; i < ranges.size(); ++i) {
+            auto const& [low, high] = ranges[i];
+            if (i == fetched && ranges.size() > 1) fetched += fetch_ahead(context, std::span(ranges).subspan(i));
             signal = is_reverse ? walk(context, view.scan_backward(low, high, rows.wanted()), counter, sink)
                                 : walk(context, view.scan(low, high, rows.wanted()), counter, sink);
             if (signal == flow_signal::stop || piece->rest) break;
@@ -113,24 +135,53 @@ struct piece_scan {
     }
 
 private:
+    /// Prefetches the first ranges of an IN list if the session's node reads them itself. Returns their number.
+    static std::size_t fetch_ahead(dynamic_context& context, std::span<cluster::key_range const> ranges) {
+        constexpr std::size_t most_ranges = 256, most_key_bytes = std::size_t{256} << 10;
+        if (context.shared.holders == nullptr) return ranges.size();
+        std::vector<cluster::key_range> wanted;
+        std::size_t count = 0;
+        for (std::size_t bytes = 0; count < std::min(ranges.size(), most_ranges) && bytes < most_key_bytes; ++count) {
+            auto const& [from, to] = ranges[count];
+            bytes += from.size() + to.size();
+            if (bytes < most_key_bytes && context.shared.view.is_reachable(from, to)) wanted.push_back(ranges[count]);
+        }
+        try {
+            context.shared.holders->fetch_ahead(wanted);
+        } catch (error const& failure) {  // A lookup that is reached meets its error itself.
+            if (failure.code == errc::query_canceled) throw;
+        }
+        return count;
+    }
+
     template <class Scan, class Sink>
     flow_signal walk(dynamic_context& context, Scan scan, scan_counter<dynamic_context>& counter, Sink& sink) {
         for (std::size_t most = 4;; most = std::min(most * 3, chunk_capacity)) {  // as `table_reader` does
             if (slices.size() < most) slices.resize(most);
-            std::span<storage::slice const> const stored(slices.data(), scan.next_chunk(std::span(slices).first(most)));
-            if (stored.empty()) return flow_signal::more;
+            std::size_t const count = scan.next_chunk(std::span(slices).first(most));
+            if (count == 0) return flow_signal::more;
             context.call.check_cancelled();
             context.call.memory.reset();
-            if (counter.pass(stored, [&] { return rows.pass(context, spans.layout(), stored, sink); }) ==
-                flow_signal::stop)
+            std::string_view const last_key = slices[count - 1].key;
+            std::span<storage::slice const> const stored = keep_owned(count);
+            if (!stored.empty() && counter.pass(stored, [&] {
+                    return rows.pass(context, spans.layout(), stored, sink);
+                }) == flow_signal::stop)
                 return flow_signal::stop;
-            piece->rows_read += stored.size();
+            piece->rows_read += count;
             if (!piece->is_full()) continue;
-            std::string const last(stored.back().key.substr(schema::id_bytes));
-            piece->rest =
-                is_reverse ? piece_bounds{piece->bounds.from, last} : piece_bounds{last + '\0', piece->bounds.to};
+            std::string const last(last_key.substr(schema::id_bytes));
+            piece_bounds const& bounds = piece->order.bounds;
+            piece->rest = is_reverse ? piece_bounds{bounds.from, last} : piece_bounds{last + '\0', bounds.to};
             return flow_signal::more;
         }
+    }
+
+    std::span<storage::slice const> keep_owned(std::size_t count) {
+        auto const read = std::span(slices).first(count);
+        if (!piece->owns) return read;
+        auto const is_foreign = [&](storage::slice const& row) { return !piece->owns(row.key); };
+        return {read.begin(), std::ranges::remove_if(read, is_foreign).begin()};
     }
 };
 

@@ -4,7 +4,7 @@
 /// notes are not its concern.
 #pragma once
 
-#include <phantomdb/cluster/shards/placed_rows.hpp>
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
 #include <phantomdb/table/table_access.hpp>
 

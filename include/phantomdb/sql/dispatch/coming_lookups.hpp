@@ -5,7 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/cluster/shards/placed_rows.hpp>
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/table/table_access.hpp>
 
@@ -42,13 +42,13 @@ public:
     }
 
     /// One call for each shard, and one more for the rows behind index entries. Throws as `placed_rows::fetch_ahead`.
-    void fetch(cluster::placed_rows const& holders) const {
+    void fetch(cluster::placed_rows const& holders, storage::routed_rows const& cached) const {
         if (keys_.size() < 2) return;
         holders.fetch_ahead(keys_);
         std::vector<std::string> rows;
         for (auto const& [place, table, stores_columns] : entries_) {
-            if (!holders.is_at_hand(keys_[place])) continue;
-            if (auto const rest = holders.get(keys_[place])) {
+            if (!cached.is_at_hand(keys_[place])) continue;
+            if (auto const rest = cached.get(keys_[place])) {
                 schema::append_id(rows.emplace_back(), table);
                 rows.back() += stores_columns ? schema::split_entry_value(rest->value).row_key : rest->value;
             }

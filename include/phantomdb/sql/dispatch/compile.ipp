@@ -1,5 +1,5 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
-#include <phantomdb/cluster/shards/placed_rows.hpp>
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/schema/entry_value.hpp>
@@ -164,10 +164,7 @@ bool starts_slowly(compiled_query const& query) {
 double distance_of(schema::object_id table, exec::sql_view const& view) {
     constexpr double call_ns = 100'000;
     cluster::placed_rows const* const holders = cluster::placed_rows_of(view.base());
-    if (holders == nullptr) return 0;
-    auto const spans = holders->map().spans_in(storage::object_prefix(table), storage::object_end(table));
-    auto const is_remote = [&](cluster::map_span const& span) { return !span.is_complete_on(holders->self()); };
-    return call_ns * static_cast<double>(std::ranges::count_if(spans, is_remote)) / static_cast<double>(spans.size());
+    return holders != nullptr ? call_ns * holders->remote_share(table) : 0;
 }
 
 void add_partition_counts(exec::partition_tree const& tree, exec::sql_view const& view, plan::table_facts& facts) {

@@ -153,10 +153,23 @@ void session::forget(std::string_view name) {
         state_->client.prepared.erase(found);
 }
 
+namespace {
+
+/// Returns the snapshot whose cache the next statements will use, if that is known. The cache of one log serves older
+/// and newer snapshots too, but with several Raft groups it lasts for one snapshot.
+std::optional<storage::database_snapshot> snapshot_for_read_ahead(session_core const& session) {
+    if (session.shared.shard->router() == nullptr) return session.shared.shard->newest();
+    if (!session.transaction() || session.level == mvcc::isolation::read_committed || !session.statement_ran)
+        return std::nullopt;
+    return session.transaction()->snapshot();
+}
+
+}  // namespace
+
 bool session::lacks_rows() const {
-    if (!state_->shared.replica) return false;
-    auto const newest = state_->shared.shard->newest();
-    cluster::placed_rows const* const holders = cluster::placed_rows_of(newest);
+    if (!state_->shared.replica || status() == transaction_status::failed) return false;
+    auto const snapshot = snapshot_for_read_ahead(*state_);
+    cluster::placed_rows const* const holders = snapshot ? cluster::placed_rows_of(*snapshot) : nullptr;
     return holders != nullptr && !holders->has_all_here();
 }
 
@@ -175,9 +188,9 @@ void session::read_ahead(function_ref<prepared_statement const*()> next, functio
                     break;
                 lookups.add(*last_plan, parameter);
             }
-            // The cache serves older and newer snapshots, too, unless the row was written in between.
-            auto const newest = core.shared.shard->newest();
-            if (auto const* const holders = cluster::placed_rows_of(newest)) lookups.fetch(*holders);
+            auto const snapshot = snapshot_for_read_ahead(core);
+            if (auto const* const holders = snapshot ? cluster::placed_rows_of(*snapshot) : nullptr)
+                lookups.fetch(*holders, *snapshot->routed());
         } catch (error const& wrong) {
             if (wrong.code == errc::query_canceled && !core.cancel.is_timeout()) throw;
         } catch (std::bad_alloc const&) {

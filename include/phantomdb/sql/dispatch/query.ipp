@@ -1,7 +1,7 @@
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/cluster/shards/placed_rows.hpp>
 #include <phantomdb/exec/vector/executable.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/descriptions.hpp>

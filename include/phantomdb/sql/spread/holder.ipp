@@ -33,7 +33,7 @@ public:
     }
 
     exec::fragment_page run(exec::sql_transaction& transaction, exec::sql_view const& view,
-                            mvcc::interrupt const& cancel) {
+                            cluster::key_filter const& owns, mvcc::interrupt const& cancel) {
         exec::plan_compiler compiler(query_.view(), plan_.view(), tables_);
         exec::fragment_operators operators = compiler.operators_of(code_.fragment, &code_.columns);
 
@@ -57,7 +57,7 @@ public:
         exec::dynamic_context context{state,
                                       {memory, formats_, session, random, clock, request_.transaction_timestamp,
                                        request_.statement_timestamp, &cancel.flag()}};
-        exec::fragment_page page = operators.run_page(context, request_.bounds, request_.rows_to_read);
+        exec::fragment_page page = operators.run_page(context, request_.order, owns);
 
         for (std::size_t i = 0; i < counters.size(); ++i) {
             if (counters[i].loops != 0) page.operators.push_back({static_cast<query::node>(i), counters[i]});
@@ -81,7 +81,7 @@ private:
 }  // namespace
 
 std::string answer_fragment(mvcc::local_shard& shard, std::string_view question, exec::sql_view const& view,
-                            mvcc::interrupt const& cancel) {
+                            cluster::key_filter const& owns, mvcc::interrupt const& cancel) {
     constexpr std::size_t head = sizeof(std::uint64_t);
     if (question.size() < head || codec::load_fixed<std::uint64_t>(question.data()) != exec::build_fingerprint())
         return {};
@@ -92,7 +92,7 @@ std::string answer_fragment(mvcc::local_shard& shard, std::string_view question,
         env::memory_gauge::begin_statement();
         cancellable const here(&cancel.flag());
         auto const request = codec::unpack<exec::fragment_request>(question.substr(head));
-        answer = codec::pack(received_fragment(request).run(unused, view, cancel));
+        answer = codec::pack(received_fragment(request).run(unused, view, owns, cancel));
     } catch (std::exception const&) {
         // It may be this node's trouble alone, as a lack of memory is. If not, the asker meets it again, with a session to tell of it.
     }

@@ -1,12 +1,12 @@
-/// @file Defines `placed_rows`: the rows of all shards at one position of the log, as far as other nodes are asked for them.
+/// @file Defines `shard_rows`: the rows of all shards at one position of the log, as far as other nodes are asked for them.
 /// routed_snapshot.hpp adds those of this node.
 #pragma once
 
+#include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/cluster/shards/count_cache.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/cluster/shards/row_cache.hpp>
 #include <phantomdb/cluster/shards/shard_caller.hpp>
-#include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -40,11 +40,11 @@ struct shard_access {
 };
 
 /// Thread-safe. Whatever asks a holder throws as `pending_call::wait`.
-class placed_rows : public storage::routed_rows {
+class shard_rows : public storage::routed_rows, public placed_rows {
 public:
     /// Without a `caller`, as in a directory that no server has open, other nodes' rows are refused with 55000.
-    placed_rows(storage::lsn_type lsn, std::shared_ptr<shard_map const> map, std::shared_ptr<shard_access> access,
-                std::shared_ptr<shard_caller> caller)
+    shard_rows(storage::lsn_type lsn, std::shared_ptr<shard_map const> map, std::shared_ptr<shard_access> access,
+               std::shared_ptr<shard_caller> caller)
         : lsn_(lsn), map_(std::move(map)), access_(std::move(access)), caller_(std::move(caller)) {}
 
     storage::lsn_type lsn() const { return lsn_; }
@@ -68,15 +68,39 @@ public:
         return caller().by_preference(shard);
     }
 
-    /// Has one of `nodes`, which hold all of `shards`, answer a question of at most 3 MB about them: see `shard_services`.
-    pending_call ask(std::vector<raft::node_id> nodes, std::vector<std::uint64_t> shards, std::string question) const {
-        PHANTOMDB_ASSERT(!shards.empty() && question.size() <= most_question_bytes);
-        shard_request request{request_kind::question, lsn_, lsn_};
-        request.shards = std::move(shards);
-        request.question = std::move(question);
-        return caller().call(std::move(nodes), request.shards.front(), request);
+    double remote_share(std::uint32_t object) const override {
+        auto const spans = map_->spans_in(storage::object_prefix(object), storage::object_end(object));
+        auto const is_remote = [&](map_span const& span) { return !span.is_complete_on(self()); };
+        return static_cast<double>(std::ranges::count_if(spans, is_remote)) / static_cast<double>(spans.size());
     }
-    static constexpr std::size_t most_question_bytes = std::size_t{3} << 20;
+    object_placement placement_of(std::uint32_t object) const override { return {map_->root_of(object)}; }
+    std::vector<std::string> split_points(std::uint32_t family) const override {
+        std::string const prefix = storage::object_prefix(family);
+        std::vector<std::string> points;
+        for (auto shard = std::ranges::lower_bound(map_->shards(), prefix, {}, &placed_shard::from);
+             shard != map_->shards().end() && shard->from.starts_with(prefix); ++shard)
+            points.push_back(shard->from.substr(prefix.size()));
+        return points;
+    }
+    std::vector<placed_range> ranges_of(std::span<key_range const> keys) const override {
+        std::vector<placed_range> ranges;
+        for (auto const& [from, to] : keys) {
+            for (map_span const& span : map_->spans_in(from, to)) {
+                if (!ranges.empty() && ranges.back().keys.first == span.from) continue;
+                ranges.push_back({{span.from, span.to}, {{0, span.is_complete_on(self())}}});
+            }
+        }
+        return ranges;
+    }
+    /// A holder answers through its `shard_services`.
+    std::unique_ptr<piece_call> ask(piece_question question) const override {
+        PHANTOMDB_ASSERT(question.body.size() <= most_question_bytes);
+        placed_shard const& shard = *map_->span_of(question.keys.first).shard;
+        shard_request request{request_kind::question, lsn_, lsn_};
+        request.shards = {shard.number};
+        request.question = std::move(question.body);
+        return std::make_unique<call_to_holder>(call(shard, request));
+    }
 
     /// The first rows of [from, to), or the last. The range lies in one span of `shard`.
     std::shared_ptr<fetched_page const> fetch_page(placed_shard const& shard, key_range range, bool is_backward,
@@ -88,9 +112,7 @@ public:
                                               is_backward);
     }
 
-    /// Sees to it that these keys can soon be read without a call, as far as their values fit into a share of the cache. All shards are
-    /// asked at once.
-    void fetch_ahead(std::vector<std::string> const& keys) const {
+    void fetch_ahead(std::vector<std::string> const& keys) const override {
         std::vector<std::string_view> elsewhere;
         for (std::string const& key : keys) {
             if (!is_here(key) && can_read(map_->span_of(key))) elsewhere.push_back(key);
@@ -102,9 +124,7 @@ public:
         std::iota(all.begin(), all.end(), std::size_t{0});
         if (!all.empty()) fetch_keys(elsewhere, std::move(all), values, bytes_ahead(elsewhere.size()));
     }
-    /// The same for the first rows of each range, in the span where it begins, for cursors that go forward. The ends of
-    /// all ranges have at most `shard_limits::part_bytes`.
-    void fetch_ahead(std::vector<key_range> const& ranges) const {
+    void fetch_ahead(std::vector<key_range> const& ranges) const override {
         std::map<std::uint64_t, std::set<key_range>> by_shard;
         for (auto const& [from, to] : ranges) {
             map_span const& span = map_->span_of(from);
@@ -200,6 +220,13 @@ protected:
     }
 
 private:
+    struct call_to_holder final : piece_call {
+        explicit call_to_holder(pending_call sent) : call(std::move(sent)) {}
+        std::string wait(mvcc::interrupt const* cancel) override { return call.wait(cancel); }
+
+        pending_call call;
+    };
+
     /// For each of `count` things that are fetched together before they are needed.
     std::size_t bytes_ahead(std::size_t count) const {
         return std::max<std::size_t>(limits().cache_bytes / 8 / count, 1);
@@ -227,10 +254,10 @@ private:
     std::shared_ptr<shard_caller> const caller_;
 };
 
-/// Null where there are no shards. Lives as long as the snapshot.
+/// Returns null unless one log has shards. The result lives as long as the snapshot.
 template <class Snapshot>
-placed_rows const* placed_rows_of(Snapshot const& snapshot) {
-    return snapshot.routed() != nullptr ? static_cast<placed_rows const*>(snapshot.routed()->stored_rows()) : nullptr;
+shard_rows const* shard_rows_of(Snapshot const& snapshot) {
+    return snapshot.routed() != nullptr ? dynamic_cast<shard_rows const*>(snapshot.routed()->stored_rows()) : nullptr;
 }
 
 }  // namespace phantomdb::cluster
