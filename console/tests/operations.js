@@ -217,3 +217,26 @@ step("a role without privileges is told so, also about other nodes", async () =>
   await sees("(hidden)");
   await button("Menu: Shards").waitFor();
 });
+
+step("Raft groups are shown with their leaders, replicas and shards", async () => {
+  const members = await Promise.all((await clusterOptions()).map((each) => new Phantomd(each).ready()));
+  const root = await leaderOf(members);
+  const client = await root.login();
+  await client.run("select phantom.set_goal('groups', '3')");
+  await eventually(() => client.run("select 1 from phantom.groups where state = 'ready' having count(*) = 3"));
+  await client.run("create table hashed (id int primary key)");
+  await page.setViewportSize({ width: 1280, height: 860 });
+  await logIn(`${root.url}#/cluster`);
+  const cells = (/** @type {number} */ number) => column(number, "[aria-label='Raft groups']");
+  await eventually(async () => (await cells(2)).join() === "root,ready,ready,ready");
+  assert.deepEqual(await cells(1), ["root", "1", "2", "3"]);
+  for (const name of await cells(3)) assert.match(name, /^Node [123]$/);
+  await inspectBoth("raft-groups");
+  await page.getByRole("link", { name: "Their shards" }).click();
+  await sees(/hashes 0 to \d+/);
+  assert.deepEqual(await column(4, "[aria-label='Shards, in key order']"), ["1", "2", "3"]);
+  await members.find((node) => node !== root)?.stop("SIGKILL");
+  await open("Cluster");
+  await eventually(async () => (await cells(2)).join() === "root,lacks copies,lacks copies,lacks copies");
+  for (const replicas of await cells(4)) assert.match(replicas, /unreachable/);
+});

@@ -393,3 +393,45 @@ tests:
               summary: The subscription from_eu of shop is failing on db1
               description: phantom.subscriptions shows the problem. The subscription resumes once its cause is fixed.
       - {alertname: PhantomDBSubscriptionFails, eval_time: 3m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_groups_without_leader{job="phantomdb", instance="db1"}
+        values: 0 1 0 0 2+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBGroupWithoutLeader, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBGroupWithoutLeader
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 cannot reach the leader of a Raft group
+              description: Statements that need its rows fail until most of its nodes reach each other. See phantom.groups.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_groups_lacking_replicas{job="phantomdb", instance="db1"}
+        values: 0 1 1 0 1+0x9
+    alert_rule_test:
+      - {alertname: PhantomDBGroupLacksReplicas, eval_time: 2m, exp_alerts: []}
+      - alertname: PhantomDBGroupLacksReplicas
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 sees a Raft group that lacks replicas
+              description: Start the missing nodes, or remove them so that their replicas are replaced. See phantom.groups.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_undecided_commit_seconds{job="phantomdb", instance="db1"}
+        values: 0 9 0 0 30+60x9
+    alert_rule_test:
+      - {alertname: PhantomDBCommitUndecided, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBCommitUndecided
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 awaits the outcome of a two-phase commit
+              description: Its rows stay locked until all of its Raft groups have leaders. See phantom.groups.

@@ -52,6 +52,29 @@ groups:
           summary: "{{ $labels.instance }} leads a cluster that does not meet its goals"
           description: phantom.goals shows why, and what to do.
 
+      - alert: PhantomDBGroupWithoutLeader
+        expr: phantomdb_cluster_groups_without_leader > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the leader of a Raft group"
+          description: Statements that need its rows fail until most of its nodes reach each other. See phantom.groups.
+
+      - alert: PhantomDBGroupLacksReplicas
+        expr: phantomdb_cluster_groups_lacking_replicas > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees a Raft group that lacks replicas"
+          description: Start the missing nodes, or remove them so that their replicas are replaced. See phantom.groups.
+
+      - alert: PhantomDBCommitUndecided
+        expr: phantomdb_cluster_undecided_commit_seconds >= 10
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} awaits the outcome of a two-phase commit"
+          description: Its rows stay locked until all of its Raft groups have leaders. See phantom.groups.
+
       - alert: PhantomDBWritesRefused
         expr: phantomdb_writes_refused == 1
         labels: {severity: critical}

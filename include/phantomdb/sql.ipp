@@ -386,6 +386,7 @@
 #include <phantomdb/sql/monitor/activity.ipp>
 #include <phantomdb/sql/monitor/alerts.ipp>
 #include <phantomdb/sql/monitor/audit_log.ipp>
+#include <phantomdb/sql/monitor/group_readings.ipp>
 #include <phantomdb/sql/monitor/index_advice.ipp>
 #include <phantomdb/sql/monitor/metrics.ipp>
 #include <phantomdb/sql/monitor/node_views.ipp>

@@ -22,7 +22,7 @@ const relatedPages = [
   { names: /^PhantomDBSaga/, page: "sagas", text: "Open the sagas" },
   { names: /^PhantomDB(Subscription|Slot)/, page: "replication", text: "Open the subscriptions and slots" },
   { names: /^PhantomDBGoal/, page: "shards", text: "Open the shards and goals" },
-  { names: /^PhantomDB(NoLeader|NodeBehind)/, page: "cluster", text: "Open the cluster" },
+  { names: /^PhantomDB(NoLeader|NodeBehind|Group|CommitUndecided)/, page: "cluster", text: "Open the cluster" },
   { names: /^PhantomDB(LongLockWait|IdleTransaction|ManyConnections)/, page: "sessions", text: "Open the sessions" },
   { names: /^PhantomDBNoRecentBackup/, page: "backups", text: "Open the backups" },
 ];

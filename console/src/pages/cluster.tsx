@@ -5,6 +5,7 @@ import { link } from "../lib/route";
 import { Badge, Card, Figures, Pending, Progress } from "../parts/basics";
 import { confirmAndRun } from "../parts/dialog";
 import { figure, List } from "../parts/list";
+import { RaftGroups } from "./shards/raft-groups";
 
 interface Member {
   node: number;
@@ -115,7 +116,8 @@ function UnmetGoals() {
 export function Cluster() {
   const loaded = useRows<Member>(
     `select *, concat_ws('/', region, zone) as locality,
-       exists (select from phantom.goals where goal = 'copies' and stated and value <> 'all') as has_shards
+       exists (select from phantom.goals where goal = 'copies' and stated and value <> 'all')
+         or exists (select from phantom.goals where goal = 'groups' and stated) as has_shards
      from phantom.cluster order by node`,
     { everySeconds: 2 },
   );
@@ -180,6 +182,7 @@ export function Cluster() {
           ]}
         />
       </Card>
+      <RaftGroups members={members} />
       <Command
         title="Add a node"
         text={`Run this on the new machine, with an empty directory and the cluster's TLS options. ${

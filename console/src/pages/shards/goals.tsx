@@ -19,6 +19,7 @@ const meanings: Record<string, string> = {
   survive: "The failure that the cluster must survive: that of a node, a zone or a region.",
   replace_after: "How long a node may be unreachable before it is replaced, such as 30s or 1h. 0 means never.",
   copies: "The number of replicas of each shard, or all.",
+  groups: "The number of Raft groups among which tables are divided, or auto.",
   shard_size: "The size at which a shard is split, such as 512MB or 4GB.",
 };
 

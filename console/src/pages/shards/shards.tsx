@@ -22,6 +22,7 @@ import { confirmAndRun } from "../../parts/dialog";
 import { figure, List } from "../../parts/list";
 import { NodeState } from "../cluster";
 import { Goals } from "./goals";
+import { groupName } from "./raft-groups";
 
 interface Member {
   node: number;
@@ -45,6 +46,17 @@ interface Shard {
   region: string | null;
   pinned: boolean;
   state: string;
+  raft_group: number | null;
+  hash_from: number | null;
+  hash_to: number | null;
+}
+
+const hashCount = 65536;
+
+/** Returns null unless the shard has only some hashes of its key range. */
+function hashesOf({ hash_from, hash_to }: Shard) {
+  if (hash_from === null || hash_to === null || hash_to - hash_from === hashCount) return null;
+  return `hashes ${hash_from} to ${hash_to - 1}`;
 }
 
 const tones: Record<string, Tone> = { settled: "good", copying: "accent", draining: "accent", "lacks copies": "warn" };
@@ -131,6 +143,12 @@ function Replicas({ shard, members }: { shard: Shard; members: Member[] }) {
   );
 }
 
+const groupField = {
+  title: "Raft group",
+  value: (row: Shard) => row.raft_group,
+  show: (row: Shard) => (row.raft_group === null ? "–" : groupName(row.raft_group)),
+};
+
 function ShardList({ shards, members }: { shards: Shard[]; members: Member[] }) {
   const [search, setSearch] = useState("");
   const [showsSettled, setShowsSettled] = useState(true);
@@ -159,13 +177,15 @@ function ShardList({ shards, members }: { shards: Shard[]; members: Member[] }) 
           {
             title: "Key range",
             kind: "wide",
-            show: ({ starts_at, ends_before, region, pinned }) => (
+            show: (shard) => (
               <>
-                <code>{starts_at ?? "the start"}</code> <span class="muted">to</span> <code>{ends_before ?? "the end"}</code>{" "}
-                {region && <Badge>in {region}</Badge>} {pinned && <Badge>pinned</Badge>}
+                <code>{shard.starts_at ?? "the start"}</code> <span class="muted">to</span>{" "}
+                <code>{shard.ends_before ?? "the end"}</code> {hashesOf(shard) && <Badge>{hashesOf(shard)}</Badge>}{" "}
+                {shard.region && <Badge>in {shard.region}</Badge>} {shard.pinned && <Badge>pinned</Badge>}
               </>
             ),
           },
+          ...(shards.some((shard) => shard.raft_group !== null) ? [groupField] : []),
           { title: "On nodes", show: (shard) => <Replicas shard={shard} members={members} /> },
           figure("Rows and index entries", (row) => row.rows),
           figure("Size", (row) => row.bytes, bytes),

@@ -1,6 +1,7 @@
 /// @file Defines the rules of the alerts. Each returns its summary, which is empty while all is well.
 #pragma once
 
+#include <phantomdb/sql/monitor/group_readings.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/table/postings/packer.hpp>
 
@@ -21,6 +22,13 @@ public:
             {"PhantomDBNodeBehind", "warning",
              "Look at that node's log, disk and network, or remove it with phantom.remove_node.", node_behind()},
             {"PhantomDBGoalNotMet", "warning", "phantom.goals shows what to do.", unmet_goal()},
+            {"PhantomDBGroupWithoutLeader", "critical",
+             "Bring a majority of the group's nodes back; phantom.groups shows them.", leaderless_groups()},
+            {"PhantomDBGroupLacksReplicas", "warning",
+             "Start the group's missing nodes, or remove them so that their replicas are replaced; see phantom.groups.",
+             groups_lacking_replicas()},
+            {"PhantomDBCommitUndecided", "critical",
+             "Its rows stay locked until all of its Raft groups have leaders; see phantom.groups.", undecided_commit()},
             {"PhantomDBWritesRefused", "critical", "Free disk space, or see phantom.log for the disk's error.",
              now_.refuses_writes ? "Writes are refused." : ""},
             {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
@@ -78,6 +86,30 @@ private:
         if (now_.unmet_goals.empty() || !now_.group->takes_writes) return {};
         cluster::goal_verdict const& goal = now_.unmet_goals.front();
         return fmt::format("The goal {} = {} is not met. {}", goal.name, goal.value, goal.problem);
+    }
+
+    static std::string name_groups(std::vector<cluster::group_id> const& groups, std::string_view one_does,
+                                   std::string_view several_do) {
+        if (groups.empty()) return {};
+        if (groups.size() == 1) return fmt::format("Raft group {} {}.", groups.front(), one_does);
+        return fmt::format("Raft group {} and {} more {}.", groups.front(), groups.size() - 1, several_do);
+    }
+
+    std::string leaderless_groups() const {
+        if (!now_.raft_groups) return {};
+        return name_groups(now_.raft_groups->without_leader, "has no reachable leader", "have no reachable leader");
+    }
+
+    std::string groups_lacking_replicas() const {
+        if (!now_.raft_groups) return {};
+        return name_groups(now_.raft_groups->lacking_replicas, "lacks replicas", "lack replicas");
+    }
+
+    std::string undecided_commit() const {
+        auto const seconds = now_.raft_groups ? now_.raft_groups->longest_undecided / std::chrono::seconds(1) : 0;
+        if (seconds < 10) return {};
+        return fmt::format("A commit has been undecided in Raft group {} for {} seconds.",
+                           now_.raft_groups->longest_undecided_in, seconds);
     }
 
     std::string failing_task() const {

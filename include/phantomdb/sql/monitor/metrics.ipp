@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/monitor/group_readings.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
 #include <phantomdb/table/relation_size.hpp>
@@ -309,6 +310,49 @@ void add_cluster_metrics(metric_families& out, readings const& now) {
     }
 }
 
+void add_group_metrics(metric_families& out, group_readings const& now) {
+    out.gauge("phantomdb_cluster_groups", "Raft groups other than the root.", now.groups);
+    out.gauge("phantomdb_cluster_groups_without_leader", "Raft groups of which this node knows no leader.",
+              now.without_leader.size());
+    out.gauge("phantomdb_cluster_groups_lacking_replicas", "Raft groups that this node knows to lack replicas.",
+              now.lacking_replicas.size());
+    out.gauge("phantomdb_cluster_undecided_commits", "Two-phase commits whose outcome a replica on this node awaits.",
+              now.undecided_commits);
+    out.gauge("phantomdb_cluster_undecided_commit_seconds", "The age of the oldest undecided two-phase commit.",
+              std::chrono::duration<double>(now.longest_undecided).count());
+    out.counter("phantomdb_cluster_oracle_requests_total", "Requests of this node for the time of a snapshot.",
+                now.oracle_requests);
+    out.counter("phantomdb_cluster_group_calls_total", "Reads, locks and commits sent to Raft groups on other nodes.",
+                now.calls);
+    for (auto const& [kind, count] :
+         {std::pair("one_group", now.one_group_commits), std::pair("two_phase", now.two_phase_commits)})
+        out.counter("phantomdb_cluster_commits_total", "Commits that this node's sessions have sent to Raft groups.",
+                    count, {{"kind", kind}});
+    out.counter("phantomdb_cluster_recovered_commits_total", "Two-phase commits that this node has had to recover.",
+                now.recovered_commits);
+    out.counter("phantomdb_cluster_write_attempts_total", "Writes that sent their locks with their commit.",
+                now.attempts);
+    out.counter("phantomdb_cluster_failed_write_attempts_total", "Write attempts that had to run again.",
+                now.failed_attempts);
+    for (cluster::replica_report const& replica : now.replicas) {
+        metric_labels const labels{{"group", std::to_string(replica.group)}};
+        out.gauge("phantomdb_group_lost", "1 if this node's replica is missing or damaged.", replica.is_lost, labels);
+        if (replica.is_lost) continue;
+        out.gauge("phantomdb_group_leader", "1 if this node leads the group.", replica.role == raft::role::leader,
+                  labels);
+        out.gauge("phantomdb_group_voter", "1 if this node's replica votes.", replica.voters.contains(replica.id),
+                  labels);
+        out.gauge("phantomdb_group_term", "The group's current Raft term.", replica.term, labels);
+        out.gauge("phantomdb_group_applied_index", "The last entry that the replica has applied.", replica.applied,
+                  labels);
+        out.gauge("phantomdb_group_store_bytes", "Size of the replica's store.", replica.store_bytes, labels);
+        out.counter("phantomdb_group_log_bytes_total", "Bytes written to the replica's log.", replica.log_bytes,
+                    labels);
+        out.counter("phantomdb_group_commits_total", "Commits that the replica has made as the leader.",
+                    replica.commits, labels);
+    }
+}
+
 }  // namespace
 
 void fill_metrics(system_rows& rows) {
@@ -329,6 +373,7 @@ void fill_metrics(system_rows& rows) {
     add_saga_metrics(out, now.open_sagas);
     add_subscription_metrics(out, now.subscriptions);
     add_cluster_metrics(out, now);
+    if (now.raft_groups) add_group_metrics(out, *now.raft_groups);
     out.write(rows);
 }
 

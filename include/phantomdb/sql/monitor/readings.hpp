@@ -8,9 +8,12 @@
 #include <phantomdb/sql/usage_statistics.hpp>
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 
 namespace phantomdb::sql::monitor {
+
+struct group_readings;
 
 /// A counter of somebody else's, and when it was first seen to have its value.
 struct seen_count {
@@ -88,6 +91,7 @@ struct readings {
     std::optional<cluster::replica_status> group;
     std::vector<cluster::goal_verdict> unmet_goals;  ///< of those that were stated
     std::uint64_t shard_calls = 0;
+    std::shared_ptr<group_readings const> raft_groups;  ///< It is null on a single server.
     saga_census open_sagas;
     index_census indexes;
     std::vector<subscription_reading> subscriptions;

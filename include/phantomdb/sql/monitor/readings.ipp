@@ -7,6 +7,7 @@
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/monitor/group_readings.hpp>
 #include <phantomdb/sql/monitor/index_health.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
@@ -107,8 +108,14 @@ readings::readings(instance::shared_state& shared)
         cluster::judge_raft_groups(group->picture, survey.map->groups(), survey.facts, unmet_goals);
     }
     if (group) shard_calls = shared.replicated->shards().calls();
+    if (group) raft_groups = std::make_shared<group_readings const>(shared, *group);
     std::erase_if(unmet_goals, [](auto const& goal) { return !goal.is_stated || goal.is_met(); });
     kept.change_troubles([&](trouble_counts& counts) {
+        if (raft_groups && raft_groups->groups > 0) {
+            // The root group's lock table sees only some deadlocks, so each node counts the victims among its sessions.
+            shard.deadlocks = 0;
+            for (auto const& [database, victims] : counts.deadlocks) shard.deadlocks += victims;
+        }
         counts.all_deadlocks.see(shard.deadlocks, at);
         counts.checkpoints.see(shard.checkpoints, at);
         troubles = counts;
