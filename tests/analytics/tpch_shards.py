@@ -1,6 +1,8 @@
 """TPC-H at scale 0.01 gives a single server's rows on each of three nodes, whose large tables are cut in three. Too long for the tests.
 
-tpch_shards.py BUILD_FOLDER      the folder with phantomd; needs PyPI
+tpch_shards.py BUILD_FOLDER [--groups]      the folder with phantomd; needs PyPI
+
+With --groups, the tables are hashed over three Raft groups instead.
 """
 
 from __future__ import annotations
@@ -9,6 +11,7 @@ import pathlib
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("benchmarks", "tests/support")]
 
@@ -23,7 +26,19 @@ analyze
 """
 
 
-def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
+def cut_tables(ask: Callable[[str], object]) -> None:
+    ask("select phantom.set_goal('copies', '1')")
+    for table, cuts in CUTS.items():
+        for key in cuts:
+            ask(f"select phantom.split('{table}', {key})")
+    for node, key in enumerate((0, *CUTS["orders"]), 1):
+        shard = f"from phantom.shards where shard = phantom.shard_of('orders', {key})"
+        while not ask(f"select 1 {shard} and nodes = '{{{node}}}'"):
+            ask(f"select phantom.move_shard(shard, nodes[1], {node}) {shard} and cardinality(nodes || filling) = 1 and nodes[1] <> {node}")
+            time.sleep(0.1)
+
+
+def count_failures(build: pathlib.Path, folder: pathlib.Path, uses_groups: bool) -> int:
     packages.make_importable(build, packages.PSYCOPG)
     import psycopg
     from analytics import tpch
@@ -37,21 +52,18 @@ def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
     options = "--set", "phantomdb.on_follower=serve", "--set", "phantomdb.election_timeout=5000", "--http", ""
     nodes = [connect(node) for node in servers.cluster(build / "phantomd", folder, *options)]
     first = nodes[0]
+    if uses_groups:
+        first.ask("select phantom.set_goal('groups', '3'), phantom.set_goal('copies', '1')")
+        while len(first.ask("select 1 from phantom.groups where state = 'ready'")) < 3:
+            time.sleep(0.1)
     for server in single, first:
         tpch.load(build, folder, SCALE, server)
         for table in "nation", "region", "supplier":
             server.ask(f"create table copied ({tpch.TABLES[table]}) with (place = everywhere); insert into copied table {table}")
             server.ask(f"drop table {table}; alter table copied rename to {table}")
         server.ask(PLACES)
-    first.ask("select phantom.set_goal('copies', '1')")
-    for table, cuts in CUTS.items():
-        for key in cuts:
-            first.ask(f"select phantom.split('{table}', {key})")
-    for node, key in enumerate((0, *CUTS["orders"]), 1):
-        shard = f"from phantom.shards where shard = phantom.shard_of('orders', {key})"
-        while not first.ask(f"select 1 {shard} and nodes = '{{{node}}}'"):
-            first.ask(f"select phantom.move_shard(shard, nodes[1], {node}) {shard} and cardinality(nodes || filling) = 1 and nodes[1] <> {node}")
-            time.sleep(0.1)
+    if not uses_groups:
+        cut_tables(first.ask)
 
     queries, failures = tpch.queries(build), 0
     queries["q17"] = queries["q17"].replace("Brand#23", "Brand#13")  # at this scale no part has the query's brand and container
@@ -67,4 +79,4 @@ def count_failures(build: pathlib.Path, folder: pathlib.Path) -> int:
 
 if __name__ == "__main__":
     with tempfile.TemporaryDirectory() as scratch, servers.ending_all():
-        sys.exit(1 if count_failures(pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(scratch)) else 0)
+        sys.exit(1 if count_failures(pathlib.Path(sys.argv[1]).resolve(), pathlib.Path(scratch), "--groups" in sys.argv) else 0)

@@ -15,7 +15,8 @@
 # replication.group_features   large and prepared transactions, backups, subscriptions and maintenance with several groups.
 # replication.rebalancing     shards move between Raft groups under load and through kills; old shards convert.
 # replication.group_placement      which Raft groups exist, where their replicas are, and where new tables go.
-foreach(part IN ITEMS group_placement rebalancing growing group_features group_transactions feeds subscriptions nodes any_node regions shards remote_rows pipelines spread reservations amounts logical)
+# replication.group_queries   queries over Raft groups answer as a single server; their calls; alerts about groups.
+foreach(part IN ITEMS group_queries group_placement rebalancing growing group_features group_transactions feeds subscriptions nodes any_node regions shards remote_rows pipelines spread reservations amounts logical)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

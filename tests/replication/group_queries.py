@@ -1,0 +1,185 @@
+"""Queries over tables that are hashed over Raft groups answer as a single server does, and the groups are monitored."""
+
+import io
+import re
+import signal
+import socket
+
+import pipelines
+import spread
+from spread import AGAIN, GROUPS, JOINED, ROWS_THERE
+from stage import PHANTOMD, Client, Stage, kill, main, servers
+
+CALLS = "select value from phantom.metrics where name = 'phantomdb_cluster_group_calls_total'"
+GROUPED = "select area, sum(total) from orders group by 1"
+EQUALS = """
+create table equals (id int primary key, loose numeric, fixed numeric(9, 2), zero float8, body text);
+insert into equals select i, round(1, i % 11), i % 13, case when i % 17 < 9 then '0' else '-0' end::float8,
+    case when i % 20 = 0 then (select string_agg(md5(i || '.' || n), '') from generate_series(1, 900) n) end
+    from generate_series(1, 200) i;
+"""
+# Which of several equal values `min` and `max` return depends on the order of the rows, so these are not split.
+UNSPLIT = ("max(total)", "max(tags)")
+INTERLEAVED = [
+    ("select min(loose), max(loose), min(zero), max(zero) from equals", [ROWS_THERE]),
+    ("select min(fixed), max(fixed), min(md5(body)) from equals", [GROUPS]),
+    ("select loose, zero, count(*) from equals where id > 20 group by 1, 2", [GROUPS]),
+    ("select distinct loose, zero from equals where id > 30", [AGAIN]),
+    ("select id, length(body), md5(body) from equals where id % 10 = 0", [ROWS_THERE]),
+    ("select buyer, count(*), min(note), max(placed), min(mood), avg(total) from orders group by 1", [GROUPS]),
+    ("select area from (select * from orders order by id desc) o group by 1", None),
+    ("select distinct on (area) area, id from orders", None),
+    ("select id from orders where id = 2 or id % 2999 = 0 limit 1", [ROWS_THERE]),
+    ("select number, amount from lines where order_id = 2000", [ROWS_THERE]),
+    ("select sum(amount) from lines where order_id = 2003", [GROUPS]),
+    (f"set enable_hashjoin = off; select o.id, l.number, o.note from {JOINED} where o.note < '1'; reset all", None),
+]
+# Each group has rows that fail, and the message names the first of all.
+FAILING = [
+    "select note::int from orders where id > 2100",
+    "select sum(note::int) from orders where id > 7",
+    "select note::int from orders where id < 2900 order by id desc",
+    "select repeat(note, 90), case when id > 2800 then note::int end from orders",
+]
+
+
+class GroupQueries(Stage):
+    def start_groups(self, copies):
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", *servers.STEADY)
+        self.sql(self.leader_of(self.nodes), f"select phantom.set_goal('groups', '3'), phantom.set_goal('copies', '{copies}')")
+        ready = f"state = 'ready' and cardinality(nodes) = {copies} and leader = preferred_leader"
+        for node in self.nodes:
+            self.eventually(node, f"select count(distinct leader) from phantom.groups where {ready}", ["3"])
+        self.sql(self.nodes[0], spread.TABLES + spread.CONTENTS + EQUALS)
+        self.clients = [self.client(node) for node in self.nodes]
+
+    def client(self, node):
+        client = self.enterContext(Client(node))
+        client.process.stdout = io.BufferedReader(client.process.stdout)  # Some answers have megabytes.
+        return client
+
+    def shards_line(self, client, query):
+        """Returns the pieces here and there, the answers and their rows, for the first fragment."""
+        [line, *_] = (line for line in client(f"explain analyze {query}") if "Shards:" in line)
+        return [int(number) for number in re.findall(r"\d+", line)]
+
+    def count_calls(self, client, query, wanted):
+        [before] = client(CALLS)
+        self.assertEqual(client(query), wanted)
+        return int(client(CALLS)[0]) - int(before)
+
+    def test_groups_with_one_replica(self):
+        self.start_groups(1)
+        self.single = self.client(self.start("single"))
+        self.single(spread.TABLES + spread.CONTENTS + EQUALS)
+        self.check_results()
+        self.check_what_travels()
+        self.check_lookups()
+        self.check_pipelines()
+        self.check_a_silent_group()
+
+    def check_results(self):
+        for query, forms in spread.QUERIES + INTERLEAVED:
+            with self.subTest(query):
+                wanted = self.single(query)
+                self.assertNotRegex("".join(wanted[:1]), "^(42|0A)...$")
+                for client in self.clients:
+                    self.assertEqual(client(query), wanted)
+                self.assertEqual(self.clients[0](f"set phantomdb.spread_queries = off; {query}; reset all"), wanted)
+                if forms is not None:
+                    plan = "\n".join(self.clients[0](f"explain {query}"))
+                    is_unsplit = any(call in query for call in UNSPLIT)
+                    self.assertEqual(re.findall("At Holders: (.*)", plan), [ROWS_THERE] if is_unsplit else forms, plan)
+        for script in spread.SCRIPTS:
+            with self.subTest(script):
+                self.assertEqual(self.clients[1](f"{script}; discard all"), self.single(f"{script}; discard all"))
+        for query in FAILING:
+            with self.subTest(query):
+                script = f"{query};\n\\echo :LAST_ERROR_MESSAGE\nselect"
+                wanted = self.single(script)
+                self.assertEqual(wanted[0], "22P02")
+                self.assertEqual(self.clients[2](script), wanted)
+
+    def check_what_travels(self):
+        for client in self.clients:
+            self.assertEqual(self.shards_line(client, GROUPED), [1, 2, 2, 14])
+            self.assertEqual(self.shards_line(client, f"select count(*) from {JOINED}"), [1, 2, 2, 2])
+            self.assertGreater(self.shards_line(client, "select repeat(note, 90) from orders")[2], 2)
+            self.assertLess(self.shards_line(client, "select id from orders limit 3")[3], 400)
+            self.assertEqual(sum(self.shards_line(client, "select count(*) from lines where order_id = 2003")[:2]), 1)
+        client = self.clients[0]
+        wanted = client(GROUPED)
+        self.assertEqual(self.count_calls(client, GROUPED, wanted), 2)
+        client("begin; update orders set area = 0 where id = 1")
+        self.assertEqual(self.shards_line(client, GROUPED), [1, 0, 0, 0])
+        client("rollback")
+
+        # The replicas have applied more than the snapshot, in their own groups and in the root.
+        joined = "select a.name, sum(total) from orders join areas a on a.id = area group by 1 order by 1"
+        before = client(f"begin isolation level repeatable read; {joined}")
+        changes = "update orders set total = total + 1 where id % 5 = 0; update areas set name = name || '!'"
+        self.assertEqual(self.clients[1](changes) + self.single(changes), [])
+        self.assertEqual(client(joined), before)
+        self.assertEqual(self.shards_line(client, joined)[:3], [1, 2, 2])
+        self.assertEqual(client(f"commit; {joined}"), self.single(joined))
+
+    def check_lookups(self):
+        for client in self.single, self.clients[0]:
+            self.assertEqual(client("create unique index on orders (token); create index on orders using hash (note)"), [])
+        listed = f"select id, note from orders where id in {tuple(range(1, 3000, 7))} order by 1"
+        for query in *spread.LOOKUPS, f"begin; update orders set area = 0 where id = 1; {listed}; rollback":
+            with self.subTest(query):
+                wanted = self.single(query)
+                self.assertGreater(len(wanted), 150, wanted)
+                self.assertNotIn("Seq Scan", "".join(self.clients[0](f"explain {query if query in spread.LOOKUPS else listed}")))
+                self.assertIn(self.count_calls(self.clients[0], query, wanted), range(1, 60))
+        everything = "; ".join(spread.LOOKUPS)
+        changes = "delete from lines where order_id % 18 = 0; update orders set buyer = buyer + 1, note = '' where id % 9 = 0"
+        script = f"begin; {changes}; {everything}; rollback"
+        self.assertEqual(self.clients[1](script), self.single(script))
+
+    def check_pipelines(self):
+        self.sql(self.nodes[0], pipelines.TABLE)
+        batch = pipelines.Pipeline(self.enterContext(socket.create_connection(("127.0.0.1", self.nodes[0].port), timeout=100)))
+        self.enterContext(batch.replies)
+        batch.exchange(pipelines.message(b"Q", b"begin isolation level repeatable read\0"))
+        self.assertEqual(batch(("find", "name 1")), [1])
+        [before] = self.clients[0](CALLS)
+        self.assertEqual(batch(*(("find", f"name {i}") for i in range(100, 300))), list(range(100, 300)))
+        self.assertLess(int(self.clients[0](CALLS)[0]) - int(before), 20)
+        batch.exchange(pipelines.message(b"Q", b"commit\0"))
+
+    def check_a_silent_group(self):
+        asker = self.leader_of(self.nodes)
+        client = self.clients[self.nodes.index(asker)]
+        silent = next(node for node in self.nodes if node is not asker)
+        self.assertEqual(client("select name from phantom.alerts"), [])
+        own = "select count(*), sum(value) from phantom.metrics where name = 'phantomdb_group_leader'"
+        self.assertEqual(client(own), ["1|1"])
+        self.assertEqual(client("select value > 0 from phantom.metrics where name ~ 'group_(applied|log_bytes|commits)'"), ["t"] * 3)
+        self.assertEqual(client("begin; update equals set fixed = 0"), [])
+        silent.pause()
+        client.send("commit")
+        alerts = "select name from phantom.alerts where name ~ 'Group|Commit'"
+        self.eventually(asker, alerts, ["PhantomDBGroupWithoutLeader", "PhantomDBCommitUndecided"])
+        self.assertEqual(self.sql(asker, "select value from phantom.metrics where name ~ 'undecided_commits|without_leader'"), ["1", "1"])
+        silent.process.send_signal(signal.SIGCONT)
+        self.eventually(asker, alerts, [])
+
+    def test_a_query_outlives_a_replica(self):
+        self.start_groups(3)
+        asker = self.leader_of(self.nodes)
+        client = self.clients[self.nodes.index(asker)]
+        victim = next(node for node in self.nodes if node is not asker)
+        wanted = client(f"set phantomdb.spread_queries = off; {GROUPED}; reset all")
+        self.assertEqual(self.shards_line(client, GROUPED)[:2], [1, 2])
+        victim.pause()
+        client.send(GROUPED)
+        kill(victim)
+        self.assertEqual(client.receive(), wanted)
+        self.assertEqual(sum(self.shards_line(client, GROUPED)[:2]), 3)
+        self.eventually(asker, "select summary from phantom.alerts where name ~ 'Group'", ["Raft group 1 and 2 more lack replicas."])
+
+
+if __name__ == "__main__":
+    main()
