@@ -121,6 +121,18 @@ shard_planner::step shard_planner::move_load(group_id source, group_id target, s
 // ---- rule 4 ----
 
 shard_planner::step shard_planner::empty_groups() const {
+    for (shard_range const range : ranges_) {
+        for (group_shard const& shard : range) {
+            if (shard.destination == root_group) continue;
+            group_shard moved = shard;
+            moved.destination = root_group;
+            if (std::ranges::count(groups_for(shard.region), shard.destination) > 0) moved.group = shard.destination;
+            shard_step next = new_step(shard_step_kind::spread, moved,
+                                       "moves to group " + std::to_string(moved.group) + " on request");
+            next.change.replace(shard, {moved});
+            return next;
+        }
+    }
     std::vector<group_shard const*> shards = whole_ranges();
     std::erase_if(shards, [&](group_shard const* shard) { return is_open(*shard); });
     if (shards.empty()) return std::nullopt;

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/group_commands.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
+#include <phantomdb/sql/shards/object_rules.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -140,6 +141,8 @@ void move_group_shard(session_core& session, std::uint64_t number, raft::node_id
     cluster::group_picture root = session.shared.replica->status().picture;
     root.goals = read_goals(session.transaction()->latest_view());
     if (shard.group == cluster::root_group) throw group_refusal(name + " is in the root Raft group", hint);
+    if (shard.destination != cluster::root_group)
+        throw group_refusal(name + " is being moved", "Try again once phantom.shards shows that it is settled.");
     cluster::group_record record = edit.map().groups().at(shard.group);
     std::set<raft::node_id> const before = cluster::voting_nodes(record);
     auto const source = std::ranges::find(before, from, cluster::number_of);
@@ -156,7 +159,14 @@ void move_group_shard(session_core& session, std::uint64_t number, raft::node_id
             "Name another node, or change the goal survive.");
     }
     shard.is_placed_by_hand = true;
+    for (cluster::group_id const group : open_groups(edit.map(), record.region)) {
+        if (cluster::voting_nodes(edit.map().groups().at(group)) == after) shard.destination = group;
+    }
     edit.put(shard);
+    if (shard.destination != cluster::root_group) return;
+    session.note(severity::notice, sqlstate{"00000"},
+                 "all shards of Raft group " + std::to_string(shard.group) + " move with " + name,
+                 "No other group has its replicas on those nodes.", {});
     cluster::set_voting_nodes(record, after, {});
     session.transaction()->put(cluster::group_record_key(shard.group), codec::pack(record));
 }
@@ -180,6 +190,7 @@ void reset_lost_group_shard(session_core& session, std::uint64_t number) {
     for (cluster::group_shard shard : edit.map().shards()) {
         if (std::exchange(shard.group, cluster::root_group) != group) continue;
         shard.is_placed_by_hand = false;
+        shard.destination = cluster::root_group;
         edit.put_changed(shard);
     }
     session.transaction()->erase(cluster::group_record_key(group));

@@ -124,7 +124,8 @@ private:
     }
     std::set<raft::node_id> fillers_of(cluster::group_shard const& shard) {
         if (shard.group == cluster::root_group) return {};
-        std::set<raft::node_id> fillers = cluster::voting_nodes(map_->groups().at(shard.group));
+        cluster::group_id const next = map_->groups().contains(shard.destination) ? shard.destination : shard.group;
+        std::set<raft::node_id> fillers = cluster::voting_nodes(map_->groups().at(next));
         for (raft::node_id const node : holders_of(shard)) fillers.erase(node);
         return fillers;
     }
@@ -134,7 +135,9 @@ private:
         switch (shard.group == cluster::root_group
                     ? group_health::ready
                     : cluster::health_of(root_, map_->groups().at(shard.group), facts_of(shard))) {
-            case group_health::ready: return shard.is_moving ? shard_health::copying : shard_health::settled;
+            case group_health::ready:
+                return shard.is_moving || shard.destination != cluster::root_group ? shard_health::copying
+                                                                                   : shard_health::settled;
             case group_health::surplus:
             case group_health::copying: return shard_health::copying;
             case group_health::draining: return shard_health::draining;

@@ -36,7 +36,7 @@ struct group_survey {
             if (leader != nullptr && leader->has_final_members) facts[group].actual = {leader->members, leader->voters};
         }
         for (cluster::group_shard const& shard : map.shards()) {
-            if (shard.is_placed_by_hand) facts[shard.group].is_pinned = true;
+            if (shard.is_placed_by_hand) facts[shard.group].is_pinned = facts[shard.destination].is_pinned = true;
         }
         return facts;
     }
