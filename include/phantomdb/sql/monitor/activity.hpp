@@ -1,6 +1,7 @@
 /// @file Defines `activity`: the sessions and the waits for locks at one moment. Private to the library.
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/mvcc/lock_table.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/sql/instance.hpp>
