@@ -119,7 +119,7 @@ public:
                                           mvcc::feed_records_id,         schema::shard_map_id,
                                           schema::replication_slots_id,  schema::large_objects_id,
                                           mvcc::staged_commits_id};
-        known.insert(schema::origins_and_epochs_id);
+        known.insert({schema::origins_and_epochs_id, schema::group_records_id});
         for (auto const& [id, table] : catalog_.tables()) {
             known.insert({id, id | codec::chunk_object_bit});
             for (auto const& index : table->indexes) {
