@@ -38,6 +38,7 @@ class GroupHosts(stage.Stage):
 
     def test_a_node_without_its_groups_files_serves_all_rows(self) -> None:
         node = self.nodes[2]
+        node.wait(lambda: (node.folder / "data" / "phantomdb.node").read_text().count("\nreplica ") == 3, 60)
         node.kill()
         shutil.rmtree(node.folder / "data" / "groups")
         node.launch()
