@@ -23,10 +23,6 @@ public:
 
     /// Returns 0 before the leader has answered.
     std::uint64_t epoch() const { return link_ != nullptr ? link_->epoch() : epoch_; }
-    /// Makes sure that the leader knows the transaction, so that it carries out no later call twice.
-    void open() const {
-        if (link_ != nullptr) link_->open();
-    }
 
     lock_result lock(lock_order& order, mvcc::interrupt const* cancel) const {
         order.time = node_->time().now();

@@ -57,6 +57,7 @@ void group_replica::applied(std::span<storage::logged_batch const> batches) {
 void group_replica::installed() {
     storage::database_snapshot const stored = shard().stored();
     if (group_ == root_group && !has_history() && group_map::read(stored).empty()) return;
+    if (shard().epoch() == 0) shard().held().forget_all();  // A Raft snapshot may have skipped their outcomes.
     history_.reset(stored);
     watch_->end();
     shard().keep_commits_from(stored.lsn());

@@ -6,6 +6,7 @@
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
+#include <phantomdb/cluster/groups/two_phase.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 
@@ -88,10 +89,16 @@ void group_replica::around_commit(storage::write_batch& batch, std::function<voi
 }
 
 std::string group_replica::carry_out(call_kind kind, std::string_view body, group_caller const& caller) {
-    if (kind == call_kind::lock_in_group) return codec::pack(lock(caller, codec::unpack<lock_order>(body)));
-    if (kind != call_kind::commit_in_group && kind != call_kind::prepare_in_group)
-        return leader_services::carry_out(kind, body, caller);
-    return codec::pack(commit(caller, codec::unpack<commit_order>(body)));
+    try {
+        if (kind == call_kind::lock_in_group) return codec::pack(lock(caller, codec::unpack<lock_order>(body)));
+        if (kind != call_kind::commit_in_group && kind != call_kind::prepare_in_group)
+            return leader_services::carry_out(kind, body, caller);
+        return codec::pack(commit(caller, codec::unpack<commit_order>(body)));
+    } catch (error const& failure) {
+        // This node is stopping, or has given the transaction up. The caller's session must not end for that.
+        if (failure.code == errc::admin_shutdown) throw coordinator::lost_error();
+        throw;
+    }
 }
 
 void group_replica::require_time(std::uint64_t epoch) {
@@ -262,7 +269,7 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
     // Whoever refuses the transaction takes the same lock.
     if (!shard().locks().acquire(*caller.owner, order.id.record_key(), mvcc::lock_mode::update,
                                  mvcc::lock_wait::skip) ||
-        stored_record(order.id))
+        stored_record(order.id) || node_.commits().is_forgotten(order.id))
         throw refusal();
     storage::write_batch record;
     record.put(order.id.record_key(), commit_record{commit_state::prepared, 0, order.participants}.bytes());

@@ -193,9 +193,6 @@ storage::lsn_type distributed_transaction::commit_orders(owner_type& owner, std:
         return result.lsn;
     }
 
-    // Late copies of the prepares must not make the transaction commit again after its records are forgotten.
-    if (std::ranges::all_of(contacts, [](group_contact const& one) { return one.epoch() == 0; }))
-        contacts.front().open();
     auto const prepare = [&](std::size_t index, commit_id id) {
         commit_order& order = orders.at(participants[index]);
         order.id = id;

@@ -42,6 +42,9 @@ public:
     std::uint64_t finished_below() const;
     /// Deletes the records that nobody will ask for, in the groups that this node leads. One thread calls it at a time.
     void forget_records(std::map<std::uint64_t, std::uint64_t> const& finished_below);
+    /// Returns whether this node may have deleted a record of the commit. A late copy of its prepare must then fail.
+    /// Such a copy names an epoch, so only the leader that has deleted the record can get it.
+    bool is_forgotten(commit_id id) const;
 
 private:
     using milliseconds = std::chrono::milliseconds;
@@ -63,6 +66,7 @@ private:
     std::uint64_t last_number_ = 0;
     std::set<std::uint64_t> unfinished_;
     std::set<commit_id> recovering_;
+    std::map<std::uint64_t, std::uint64_t> last_forgotten_;  // It has the greatest number of each process.
 };
 
 }  // namespace phantomdb::cluster

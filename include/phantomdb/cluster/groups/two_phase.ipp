@@ -37,15 +37,16 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     });
 
     auto const failure = std::ranges::find_if(failures, [](std::exception_ptr const& one) { return one != nullptr; });
+    // The others may then have taken this process for gone, and have forgotten a commit or a refusal.
+    auto const is_late = [&] { return node_.around().now() - begun > node_.limits().abandon_after / 2; };
     std::optional<outcome> decided;
     try {
-        decided = failure == failures.end() ? outcome(std::ranges::max(votes)) : find_outcome(id, participants);
+        bool const has_all_votes = failure == failures.end() && !is_late();
+        decided = has_all_votes ? outcome(std::ranges::max(votes)) : find_outcome(id, participants);
     } catch (std::exception const&) {
         decided.reset();
     }
-    // The others may have taken this process for gone, and have forgotten a commit.
-    if (decided == std::optional(outcome()) && node_.around().now() - begun > node_.limits().abandon_after / 2)
-        decided.reset();
+    if (decided == std::optional(outcome()) && is_late()) decided.reset();
     auto const progress = deliver(id, participants, decided);
     if (!decided) throw coordinator::unknown_error("Check phantom.transaction_status before you run it again.");
 
@@ -139,6 +140,12 @@ std::uint64_t two_phase_commits::finished_below() const {
     return unfinished_.empty() ? last_number_ + 1 : *unfinished_.begin();
 }
 
+bool two_phase_commits::is_forgotten(commit_id id) const {
+    std::lock_guard const hold(mutex_);
+    auto const last = last_forgotten_.find(id.process);
+    return last != last_forgotten_.end() && id.number <= last->second;
+}
+
 void two_phase_commits::tick() {
     for (auto const& replica : node_.replicas()) {
         if (replica->shard().epoch() == 0) continue;
@@ -192,8 +199,10 @@ void two_phase_commits::forget_records(std::map<std::uint64_t, std::uint64_t> co
             if (record.state == commit_state::prepared) continue;
             commit_id const id = commit_id::of_record(cursor.key());
             auto const process = finished_below.find(id.process);
-            if (process != finished_below.end() ? id.number < process->second : is_abandoned(id, record))
-                batch.erase(cursor.key());
+            if (process != finished_below.end() ? id.number >= process->second : !is_abandoned(id, record)) continue;
+            batch.erase(cursor.key());
+            std::lock_guard const hold(mutex_);
+            last_forgotten_[id.process] = std::max(last_forgotten_[id.process], id.number);
         }
         if (!batch.empty()) replica->commit_records(std::move(batch), epoch);
     }
