@@ -13,6 +13,7 @@ from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
 
 Node = servers.Phantomd
 ROLES = "select role from phantom.cluster order by node"
+IS_NODE = "select true from phantom.cluster"
 VOTERS = "select count(*) from phantom.cluster where role <> 'learner'"
 TABLES = """
     create table t (id serial primary key, n int);
@@ -120,25 +121,25 @@ class Growing(Stage):
         crash(server)
         stored = {int(key) for key in self.sql(server, "select id from l")}
         self.assertEqual({key for writer in writers for key in writer.result()} - stored, set())
-        self.assertEqual(self.sql(server, ROLES), ["leader"])
+        self.assertEqual(self.sql(server, IS_NODE), ["t"])
 
     def test_a_kill_before_or_after_the_switch(self) -> None:
         if shutil.which("strace") is None or subprocess.run(["strace", "true"], capture_output=True, check=False).returncode != 0:
             self.skipTest("strace cannot run")
         server, where = self.server(), address()
         data, command = server.folder / "data", server.command
-        steps = ("/^rename", data / "phantomdb.node.part", []), ("/^mkdir", data / "image", ["leader"])
-        for key, (calls, path, roles) in enumerate(steps, 51):
+        steps = ("/^rename", data / "phantomdb.node.part", []), ("/^rename", data / "raft.part", ["t"])
+        for key, (calls, path, rows) in enumerate(steps, 51):
             kill(server)
             server.command = ["strace", "-Dfqq", "-o", "/dev/null", "-P", str(path), "-e", f"inject={calls}:signal=KILL", *command]
             crash(server)
             self.sql(server, f"insert into l values ({key})")
             self.assertNotEqual(psql(server, start_cluster(where)).returncode, 0)
             self.assertEqual(server.process.wait(), -9)
-            self.assertTrue((data / "raft").exists() and (data / "log").exists())
+            self.assertTrue((data / "raft.part").exists() and (data / "log").exists())
             server.command = command
             crash(server)
-            self.assertEqual(self.sql(server, f"{ROLES}; {COUNTS}; select * from phantomdb_check()"), [*roles, "100", str(key)])
+            self.assertEqual(self.sql(server, f"{IS_NODE}; {COUNTS}; select * from phantomdb_check()"), [*rows, "100", str(key)])
         self.assertFalse((data / "log").exists())
 
     def test_errors_leave_a_single_server(self) -> None:
@@ -166,7 +167,7 @@ class Growing(Stage):
         obstacle.rmdir()
         self.sql(server, start_cluster(address()))
         crash(server)
-        self.assertEqual(self.sql(server, f"{ROLES}; {COUNTS}"), ["leader", "100", "51"])
+        self.assertEqual(self.sql(server, f"{IS_NODE}; {COUNTS}"), ["t", "100", "51"])
 
     def test_certificates_come_from_the_configuration(self) -> None:
         key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"

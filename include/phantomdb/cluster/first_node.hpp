@@ -1,9 +1,12 @@
 /// @file Defines the steps by which a single server's directory becomes that of a cluster's first node.
 ///
 /// 1. The store gets a checkpoint of all that `log/` has.
-/// 2. `raft/` is written. It begins behind that checkpoint, with this node as the only voter.
-/// 3. `phantomdb.node` is renamed into place. Until then the directory is a single server's, which ignores `raft/`.
-/// 4. `log/` is removed. A node ignores it, and removes it at its next start if a crash came first.
+/// 2. `raft.part/` is written. It begins behind that checkpoint, with this node as the only voter.
+/// 3. `phantomdb.node` is renamed into place. Until then the directory is a single server's, which ignores that log.
+/// 4. `raft.part/` is renamed to `raft/`. A single server would refuse a directory with that folder.
+/// 5. `log/` is removed.
+///
+/// After a crash, the next program that opens the node performs steps 4 and 5.
 #pragma once
 
 #include <phantomdb/cluster/entry_log.hpp>
@@ -38,13 +41,23 @@ inline void require_first_node(cluster_options const& options) {
 /// Throws what the node's start would throw for an unusable address or certificate.
 inline void try_listening(cluster_options const& options) { transport const trial(transport_options_of(options), {}); }
 
-/// Performs steps 2 and 3. The caller holds the directory's lock, and the store has a checkpoint at `lsn`, the log's end.
+inline std::string unfinished_log_of(std::string const& directory) { return log_of_node(directory) + ".part"; }
+
+/// Performs step 4 unless it is done.
+inline void publish_first_log(std::string const& directory) {
+    env::native environment;
+    if (!environment.exists(unfinished_log_of(directory))) return;
+    environment.rename(unfinished_log_of(directory), log_of_node(directory));
+    environment.sync_directory(directory);
+}
+
+/// Performs steps 2 to 4. The caller holds the directory's lock, and the store has a checkpoint at `lsn`, the log's end.
 inline void write_first_node(std::string const& directory, cluster_options const& options, storage::lsn_type lsn) {
     constexpr raft::term_number term = storage::log_kind::local_epoch - 1;
     env::native environment;
-    env::remove_tree(log_of_node(directory));  // An interrupted attempt may have left one.
+    env::remove_tree(unfinished_log_of(directory));  // An interrupted attempt may have left one.
     {
-        entry_log<env::native> log(environment, log_of_node(directory));
+        entry_log<env::native> log(environment, unfinished_log_of(directory));
         raft::membership members;
         members.voters.incoming.voters.insert(options.node);
         auto const beginning = std::make_shared<raft::image const>(raft::image{{term, lsn}, members, {}});
@@ -52,22 +65,30 @@ inline void write_first_node(std::string const& directory, cluster_options const
     }
     environment.sync_directory(directory);
     store_node_file(environment, directory, {options.name, options.node, 0, false, {}, {}});
+    publish_first_log(directory);
 }
 
 /// Undoes `write_first_node`, also one that has failed. The Raft group must not have been started.
 inline void erase_first_node(std::string const& directory) {
     env::native environment;
     if (is_node(environment, directory)) {
+        if (!environment.exists(unfinished_log_of(directory))) {
+            environment.rename(log_of_node(directory), unfinished_log_of(directory));
+            environment.sync_directory(directory);
+        }
         environment.remove(env::join(directory, node_file::name));
         environment.sync_directory(directory);
     }
-    for (char const* const folder : {"raft", "image"}) env::remove_tree(env::join(directory, folder));
+    env::remove_tree(unfinished_log_of(directory));
+    env::remove_tree(env::join(directory, "image"));
 }
 
-/// Performs step 4 if the directory is a node's. The caller holds its lock.
-inline void remove_local_log(std::string const& directory) {
+/// Performs what is left of steps 4 and 5 if the directory is a node's. The caller holds its lock.
+inline void finish_first_node(std::string const& directory) {
     env::native environment;
-    if (is_node(environment, directory)) env::remove_tree(env::join(directory, "log"));
+    if (!is_node(environment, directory)) return;
+    publish_first_log(directory);
+    env::remove_tree(env::join(directory, "log"));
 }
 
 }  // namespace phantomdb::cluster

@@ -201,7 +201,7 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
     if (replica) {
         filter = std::make_unique<cluster::local_shards<storage::database_store>>([this] { return replica->id(); });
         how.before_opening = [this, directory] {
-            cluster::remove_local_log(directory);
+            cluster::finish_first_node(directory);
             replica->before_opening();
         };
         how.open_log = [this](storage::lsn_type applied) { return replica->open_log(applied); };

@@ -1,3 +1,4 @@
+#include <phantomdb/cluster/first_node.hpp>
 #include <phantomdb/cluster/node_file.hpp>
 #include <phantomdb/cluster/resting_log.hpp>
 #include <phantomdb/cluster/shards/local_shards.hpp>
@@ -55,6 +56,7 @@ std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::st
         return std::make_unique<cluster::resting_log>(from);
     };
     how.before_opening = [&] {
+        cluster::finish_first_node(directory);
         if (!environment.exists(env::join(env::join(directory, "image"), "installing"))) return;
         throw error(errc::object_not_in_prerequisite_state,
                     "the node in \"" + directory + "\" was stopped while it was installing a snapshot")
@@ -343,6 +345,7 @@ std::uint64_t check_directory(std::filesystem::path const& directory, check_repo
     problem_counter to{report};
     {
         auto const alone = environment.lock(env::join(path, "lock"));
+        cluster::finish_first_node(path);
         bool const node = cluster::is_node(environment, path);
         std::string const log = node ? cluster::log_of_node(path) : env::join(path, "log");
         std::uint64_t const before = to.count;

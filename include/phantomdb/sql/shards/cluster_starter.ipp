@@ -57,7 +57,7 @@ void cluster_starter::start(instance::shared_state& shared, std::string_view add
     shared.replica.publish();
     adopt_cluster_defaults(shared.configuration, shard.view());
     shard.checkpoint();  // An earlier one may still be truncating the local log.
-    cluster::remove_local_log(shard.directory());
+    cluster::finish_first_node(shard.directory());
 }
 
 void cluster_starter::switch_logs(instance::shared_state& shared, instance_options const& options) {

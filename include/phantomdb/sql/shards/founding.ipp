@@ -71,7 +71,7 @@ void convert_to_first_node(std::string const& directory, cluster::cluster_option
     commit_founding(*shard, options.node);
     shard->checkpoint();
     cluster::write_first_node(directory, options, shard->store().applied());
-    cluster::remove_local_log(directory);
+    cluster::finish_first_node(directory);
 }
 
 }  // namespace phantomdb::sql
