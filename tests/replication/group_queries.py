@@ -4,6 +4,7 @@ import io
 import re
 import signal
 import socket
+from functools import partial
 
 import pipelines
 import spread
@@ -63,10 +64,11 @@ class GroupQueries(Stage):
         [line, *_] = (line for line in client(f"explain analyze {query}") if "Shards:" in line)
         return [int(number) for number in re.findall(r"\d+", line)]
 
-    def count_calls(self, client, query, wanted):
-        [before] = client(CALLS)
-        self.assertEqual(client(query), wanted)
-        return int(client(CALLS)[0]) - int(before)
+    def count_calls(self, run, wanted):
+        """Returns the calls of the first node, without those that reading the metrics makes to measure the tables."""
+        [first], [before] = self.clients[0](CALLS), self.clients[0](CALLS)
+        self.assertEqual(run(), wanted)
+        return int(self.clients[0](CALLS)[0]) - int(before) - (int(before) - int(first))
 
     def test_groups_with_one_replica(self):
         self.start_groups(1)
@@ -109,7 +111,7 @@ class GroupQueries(Stage):
             self.assertEqual(sum(self.shards_line(client, "select count(*) from lines where order_id = 2003")[:2]), 1)
         client = self.clients[0]
         wanted = client(GROUPED)
-        self.assertEqual(self.count_calls(client, GROUPED, wanted), 2)
+        self.assertEqual(self.count_calls(partial(client, GROUPED), wanted), 2)
         client("begin; update orders set area = 0 where id = 1")
         self.assertEqual(self.shards_line(client, GROUPED), [1, 0, 0, 0])
         client("rollback")
@@ -132,7 +134,7 @@ class GroupQueries(Stage):
                 wanted = self.single(query)
                 self.assertGreater(len(wanted), 150, wanted)
                 self.assertNotIn("Seq Scan", "".join(self.clients[0](f"explain {query if query in spread.LOOKUPS else listed}")))
-                self.assertIn(self.count_calls(self.clients[0], query, wanted), range(1, 60))
+                self.assertIn(self.count_calls(partial(self.clients[0], query), wanted), range(1, 60))
         everything = "; ".join(spread.LOOKUPS)
         changes = "delete from lines where order_id % 18 = 0; update orders set buyer = buyer + 1, note = '' where id % 9 = 0"
         script = f"begin; {changes}; {everything}; rollback"
@@ -144,9 +146,8 @@ class GroupQueries(Stage):
         self.enterContext(batch.replies)
         batch.exchange(pipelines.message(b"Q", b"begin isolation level repeatable read\0"))
         self.assertEqual(batch(("find", "name 1")), [1])
-        [before] = self.clients[0](CALLS)
-        self.assertEqual(batch(*(("find", f"name {i}") for i in range(100, 300))), list(range(100, 300)))
-        self.assertLess(int(self.clients[0](CALLS)[0]) - int(before), 20)
+        lookups = partial(batch, *(("find", f"name {i}") for i in range(100, 300)))
+        self.assertLess(self.count_calls(lookups, list(range(100, 300))), 20)
         batch.exchange(pipelines.message(b"Q", b"commit\0"))
 
     def check_a_silent_group(self):

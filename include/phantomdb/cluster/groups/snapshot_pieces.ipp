@@ -111,7 +111,11 @@ object_placement group_snapshot::placement_of(std::uint32_t object) const {
     if (mode_ != read_mode::at_time && mode_ != read_mode::one_group) return {.stays_here = true};
     auto const known = map_of_placements(object);
     object_rule const* const rule = known->rule_of(object);
-    if (rule == nullptr) return {.stays_here = placed_rows_of(root_) != nullptr};
+    if (rule == nullptr) {
+        // The root group may still divide the object among the shards of its one log.
+        placed_rows const* const root_shards = placed_rows_of(root_);
+        return {.stays_here = root_shards != nullptr && root_shards->placement_of(object).family != 0};
+    }
     auto const shards = known->shards_of(rule->family);
     bool const is_hashed = interleaves_groups(shards);
     auto const is_local = [&](group_shard const& shard) { return node_.replica(shard.group) != nullptr; };
