@@ -48,6 +48,7 @@ struct divided_commit {
 private:
     part& part_for(std::string_view key);
     std::set<group_id> groups_of_record(std::string_view key, bool& is_for_all_writers) const;
+    void add_moves(std::vector<std::string_view> const& notices, std::set<group_id> const* sharing);
     void add_span(std::string_view from, std::string_view to);
 };
 

@@ -100,16 +100,41 @@ void divided_commit::add_span(std::string_view from, std::string_view to) {
     for (group_id const group : groups) parts[group].batch.erase_span(from, to);
 }
 
+/// If rows change their group, each of the `sharing` groups needs all notices to follow a row.
+void divided_commit::add_moves(std::vector<std::string_view> const& notices, std::set<group_id> const* sharing) {
+    std::size_t bytes = 0;
+    for (std::string_view const notice : notices) bytes += notice.size();
+    if (sharing != nullptr && bytes >= mvcc::row_history::most_bytes / 2) {  // No history would keep them.
+        for (group_id const group : *sharing) parts[group].batch.erase(mvcc::row_history::move_notice(0, {}, {}));
+        return;
+    }
+    for (std::string_view const notice : notices) {
+        bool is_for_all_writers = false;
+        for (group_id const group : sharing != nullptr ? *sharing : groups_of_record(notice, is_for_all_writers))
+            parts[group].batch.erase(notice);
+    }
+}
+
 void divided_commit::add(storage::write_batch const& batch) {
-    std::vector<std::string_view> common_notices;
+    std::vector<std::string_view> common_notices, moves;
+    std::set<group_id> groups_with_moves;
+    bool changes_group = false;
     auto const add_key = [&](std::string_view key, std::optional<std::string_view> value = {}) {
         auto const write = [&](part& target) { value ? target.batch.put(key, *value) : target.batch.erase(key); };
         if (is_user_key(key)) return write(part_for(key));
         bool is_for_all_writers = false;
-        for (group_id const group : groups_of_record(key, is_for_all_writers)) write(parts[group]);
+        std::set<group_id> const groups = groups_of_record(key, is_for_all_writers);
+        if (key.starts_with(mvcc::notice_prefix(mvcc::notice_kind::row_move)) && !is_for_all_writers) {
+            moves.push_back(key);
+            groups_with_moves.insert(groups.begin(), groups.end());
+            changes_group |= groups.size() > 1;
+            return;
+        }
+        for (group_id const group : groups) write(parts[group]);
         if (is_for_all_writers) common_notices.push_back(key);
     };
     batch.for_each(add_key, add_key, [&](std::string_view from, std::string_view to) { add_span(from, to); });
+    add_moves(moves, changes_group ? &groups_with_moves : nullptr);
     for (auto& [group, writer] : parts) {
         for (std::string_view const notice : common_notices) writer.batch.erase(notice);
     }

@@ -10,6 +10,7 @@
 #include <phantomdb/cluster/groups/timed_log.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
+#include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/storage/any_log.hpp>
 #include <phantomdb/storage/database_store.hpp>
 
@@ -104,6 +105,9 @@ public:
     /// Returns null unless the commit is prepared and undecided.
     std::shared_ptr<prepared_commit const> undecided(commit_id id) const;
     std::vector<std::shared_ptr<prepared_commit const>> all_undecided() const;
+    /// Follows `row` through `rows`, which is the history of this replica's shard. It waits for the commit that `row`
+    /// names.
+    followed_row follow(mvcc::row_history& rows, followed_row row) const;
     /// See `coordinator::mark_finder`.
     std::optional<storage::lsn_type> find_mark(std::string const& mark, storage::lsn_type position) const;
 
@@ -137,6 +141,11 @@ private:
         std::array<char, 16> id;
         storage::lsn_type lsn;
     };
+    /// This is the outcome of a commit in several groups that has changed the keys of rows.
+    struct key_change {
+        commit_id id;
+        storage::lsn_type lsn = 0;
+    };
     struct object_changes {
         storage::lsn_type redefined_at = 0, locked_at = 0;
     };
@@ -165,6 +174,9 @@ private:
     storage::lsn_type position_ = 0, first_position_ = 0;
     std::deque<stretch> stretches_;  // The last one is open.
     std::map<commit_id, std::shared_ptr<prepared_commit>> undecided_;
+
+    std::deque<key_change> key_changes_;
+    storage::lsn_type key_changes_from_ = 0;  // All of them behind this position are known.
 
     std::deque<logged_mark> marks_;
     storage::lsn_type marks_from_ = 0;  // All marks behind this position are known.

@@ -14,7 +14,7 @@ namespace phantomdb::cluster {
 
 namespace {
 
-constexpr std::size_t kept_metadata_versions = 16, most_changed_objects = 4096;
+constexpr std::size_t kept_metadata_versions = 16, most_changed_objects = 4096, most_key_changes = 4096;
 constexpr std::size_t history_commit_bytes = 64;  // A commit takes about this much memory beside its batch.
 
 template <class Stretches, class Test>
@@ -51,9 +51,10 @@ void group_history::reset(storage::database_snapshot const& stored) {
     stored_ = stored;
     position_ = stored.lsn();
     entry_time_ = time;
-    first_position_ = marks_from_ = changes_from_ = stored.lsn();
+    first_position_ = marks_from_ = changes_from_ = key_changes_from_ = stored.lsn();
     stretches_.clear();
     marks_.clear();
+    key_changes_.clear();
     changed_objects_.clear();
     metadata_ = {std::move(metadata)};
     begin_stretch();
@@ -81,7 +82,7 @@ std::vector<mvcc::queued_commit> group_history::applied(std::span<storage::logge
 void group_history::add(mvcc::queued_commit const& commit) {
     std::optional<std::pair<commit_id, commit_record>> record;
     std::optional<std::uint64_t> version;
-    bool changes_map = false;
+    bool changes_map = false, moves_rows = false;
     auto const on_put = [&](std::string_view key, std::string_view value) {
         if (storage::object_of(key) != schema::group_records_id) return;
         changes_map |= has_kind(key, group_key_kind::map);
@@ -93,12 +94,19 @@ void group_history::add(mvcc::queued_commit const& commit) {
     };
     auto const on_erase = [&](std::string_view key) {
         changes_map |= has_kind(key, group_key_kind::map);
-        if (storage::object_of(key) == mvcc::notices_id) note_notice(key, commit.lsn);
+        if (storage::object_of(key) != mvcc::notices_id) return;
+        note_notice(key, commit.lsn);
+        moves_rows |= key.starts_with(mvcc::notice_prefix(mvcc::notice_kind::row_move));
     };
     commit.batch->for_each(on_put, on_erase, [](std::string_view, std::string_view) {});
 
     if (group_ == root_group && (changes_map || version))
         note_metadata(*commit.batch, record ? record->second.time : entry_time_, version);
+    if (record && moves_rows) key_changes_.push_back({record->first, commit.lsn});
+    if (key_changes_.size() > most_key_changes) {
+        key_changes_from_ = key_changes_.front().lsn;
+        key_changes_.pop_front();
+    }
     auto prepares = record ? note_record(record->first, std::move(record->second), commit) : nullptr;
     stretches_.back().commits.push_back({commit, entry_time_, std::move(prepares)});
     stretches_.back().bytes += commit.batch->bytes().size() + history_commit_bytes;
@@ -324,6 +332,41 @@ std::vector<std::shared_ptr<prepared_commit const>> group_history::all_undecided
     all.reserve(undecided_.size());
     for (auto const& [id, commit] : undecided_) all.push_back(commit);
     return all;
+}
+
+followed_row group_history::follow(mvcc::row_history& rows, followed_row row) const {
+    using outcome = mvcc::row_history::outcome;
+    std::unique_lock hold(mutex_);
+    std::optional<commit_id> const arrival = std::exchange(row.commit, std::nullopt);
+    row.outcome = outcome::unknown;
+    if (arrival) {
+        auto const is_over = [&] { return !undecided_.contains(*arrival) || is_stopped_; };
+        if (!is_over()) around_.wait(hold, changed_, is_over, limits_.patience);
+        auto const found = std::ranges::find(key_changes_, *arrival, &key_change::id);
+        if (found == key_changes_.end()) return row;
+        row.position = found->lsn - 1;
+    }
+    if (row.position < key_changes_from_) return row;
+    std::vector<key_change> const changes(std::ranges::upper_bound(key_changes_, row.position, {}, &key_change::lsn),
+                                          key_changes_.end());
+    storage::lsn_type const end = position_;
+    hold.unlock();
+
+    auto const advance = [&](storage::lsn_type to) {
+        row.outcome = rows.follow(row.key, row.position, to);
+        row.position = to;
+        return row.outcome == outcome::exists;
+    };
+    for (key_change const& change : changes) {
+        if (!advance(change.lsn - 1)) return row;
+        row.key_before_commit = row.key;
+        if (!advance(change.lsn)) return row;
+        if (row.key == row.key_before_commit || change.id == arrival) continue;
+        row.commit = change.id;
+        return row;
+    }
+    advance(end);
+    return row;
 }
 
 std::optional<storage::lsn_type> group_history::find_mark(std::string const& mark, storage::lsn_type position) const {

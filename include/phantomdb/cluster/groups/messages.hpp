@@ -228,14 +228,18 @@ struct read_result {
     }
 };
 
+/// A group follows a row up to the present, or through the next commit in several groups that changes its key.
 struct followed_row {
     std::string key;
     storage::lsn_type position = 0;
     mvcc::row_history::outcome outcome = mvcc::row_history::outcome::unknown;
+    /// An answer names the commit at which it has stopped. A request that names one starts just before it.
+    std::optional<commit_id> commit{};
+    std::string key_before_commit{};
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & key & position & outcome;
+        archive & key & position & outcome & commit & key_before_commit;
     }
 };
 

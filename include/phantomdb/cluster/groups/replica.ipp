@@ -211,10 +211,7 @@ read_result group_replica::read(opened_moment const& opened, read_request const&
 
 followed_row group_replica::follow_row(followed_row row) {
     require_leader();
-    row.outcome = row.position < history_.first_position()
-                      ? mvcc::row_history::outcome::unknown
-                      : shard().history().follow(row.key, row.position, history_.position());
-    return row;
+    return history_.follow(shard().history(), std::move(row));
 }
 
 }  // namespace phantomdb::cluster

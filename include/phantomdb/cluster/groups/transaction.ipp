@@ -433,18 +433,22 @@ mvcc::row_history::outcome distributed_transaction::follow_row(std::string& key,
     using outcome = mvcc::row_history::outcome;
     group_snapshot const* const snapshot = group_snapshot::of(seen);
     if (snapshot == nullptr || attempt_) return outcome::unknown;
-    auto const [group, position] = snapshot->position_of(key);
-    auto const map = node_.map();
-    if (group != map->group_of(key)) return outcome::unknown;
+    auto [group, position] = snapshot->position_of(key);
     auto const before = seen.get(key);
-    followed_row const start{key, std::max(position, before ? before->lsn : 0)};
-    auto row = codec::unpack<followed_row>(node_.ask(group, group_request_kind::follow, codec::pack(start)));
-    if (row.key == key) return row.outcome;
-    // The group's history ends where the row leaves the group.
-    std::uint32_t const object = storage::object_of(row.key);
-    if (map->groups_in(storage::object_prefix(object), storage::object_end(object)) != std::set{group} &&
-        object == storage::object_of(key))
-        return outcome::unknown;
+    followed_row row{key, std::max(position, before ? before->lsn : 0)};
+    for (;;) {
+        row = codec::unpack<followed_row>(node_.ask(group, group_request_kind::follow, codec::pack(row)));
+        if (row.outcome != outcome::exists) return row.outcome;
+        group_id const owner = node_.map()->group_of(row.key);
+        if (!row.commit) {
+            if (owner != group) return outcome::unknown;  // Its shard has moved.
+            break;
+        }
+        // The new group has all notices of that commit, and only it knows whether the commit has then deleted the row.
+        row = owner == group ? followed_row{row.key, row.position}
+                             : followed_row{.key = row.key_before_commit, .commit = row.commit};
+        group = owner;
+    }
     key = std::move(row.key);
     return row.outcome;
 }
