@@ -60,7 +60,7 @@ class Placement(Stage):
         self.assertEqual(self.sql(node, """select count(distinct phantom.shard_of('warehouses', id)),
             bool_and(phantom.shard_of('warehouses', id) = phantom.shard_of('stock', id, 4)),
             bool_and(phantom.shard_of('warehouses', id) = phantom.shard_of('orders_by_item', id, 2)) from warehouses"""), ["3|t|t"])
-        self.eventually(node, f"select count(distinct leader) {GROUPS}; select sum(rows), bool_and(bytes > 0) from phantom.shards", ["3", "780|t"])
+        self.eventually(node, f"select count(distinct leader) {GROUPS}; select sum(rows), bool_and(bytes >= 8 * rows) from phantom.shards", ["3", "780|t"])
 
         with self.subTest("a split commits with its transaction, and cuts every hash range"):
             self.assertEqual(self.sql(node, "begin; select from phantom.split('stock', 7); rollback; select count(*) from phantom.shards")[-1], "6")
@@ -108,6 +108,12 @@ class Placement(Stage):
             self.nodes[3].launch()
             self.await_groups({1: 3, 2: 3, 3: 3, 4: 3})
 
+        with self.subTest("a node that drains gives up its replicas"):
+            self.sql(node, "select phantom.drain_node(3)")
+            self.await_groups({1: 4, 2: 4, 4: 4})
+            self.sql(node, "select phantom.undrain_node(3)")
+            self.await_groups({1: 3, 2: 3, 3: 3, 4: 3})
+
         with self.subTest("a running node is emptied before it is removed"):
             self.sql(self.leader(), "select phantom.remove_node(4)")
             self.assertEqual(self.sql(node, f"select distinct nodes {GROUPS}; {TOTAL}"), ["{1,2,3}", "300"])
@@ -120,6 +126,10 @@ class Placement(Stage):
                         ["eu|public.users ('eu')|f|1", "us|public.users ('us')|t|1"])
         self.eventually(node, f"select region {GROUPS} and 3 = any (nodes); {UNMET}", ["us"])
         self.refused(node, "select phantom.move_shard(phantom.shard_of('users', 'us', 2), 3, 1)", "55000")
+        european = "from phantom.shards where region = 'eu' and raft_group > 0"
+        [target] = self.sql(node, f"select 3 - nodes[1] {european}")
+        self.assertIn("all shards of Raft group", psql(node, f"select phantom.move_shard(shard, nodes[1], {target}) {european}").stderr)
+        self.eventually(node, f"select nodes, state {european}", [f"{{{target}}}|settled"])
 
         kill(self.nodes[3])
         self.eventually(node, f"select state {GROUPS} and region = 'us'", ["unreachable"])

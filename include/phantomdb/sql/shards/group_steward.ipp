@@ -54,9 +54,8 @@ bool group_steward::round(cluster::group_picture const& root) {
         static_cast<cluster::group_id>(cluster::stored_number(shared_.shard->stored(), cluster::last_group_key()));
     picture.may_change_ready = clock::now() >= may_change_ready_at_;
     add_facts(picture, *map);
-    if (picture == at_rest_) return false;
 
-    cluster::group_records const planned = cluster::plan_groups(picture);
+    cluster::group_records const planned = picture == at_rest_ ? map->groups() : cluster::plan_groups(picture);
     bool const has_changes = planned != map->groups();
     if (has_changes) commit(map->groups(), planned);
     else at_rest_ = std::move(picture);
