@@ -11,13 +11,16 @@
 #include <phantomdb/instance/archive/groups/marking_log.hpp>
 #include <phantomdb/instance/archive/groups/segment_writer.hpp>
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
+#include <future>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <thread>
 #include <utility>
+#include <vector>
 
 namespace phantomdb::log_archive {
 
@@ -62,7 +65,7 @@ public:
     }
 
 private:
-    static constexpr std::chrono::milliseconds interval{1000}, patience{300};
+    static constexpr std::chrono::milliseconds interval{1000};
     /// A follower archives once the archive has stood still for so many rounds although the follower had more.
     static constexpr unsigned follower_rounds = 3;
     static constexpr storage::lsn_type first_commit = 2;  // LSN 1 stands for an empty group.
@@ -114,23 +117,43 @@ private:
             replica.commit_records(time_mark(now()), epoch);
     }
 
-    /// A stopping node also asks the groups that it does not lead, because the whole cluster may be stopping.
-    void advance_time(bool is_last) {
+    static void log_new_time(cluster::group_node& node, std::vector<group_id> const& groups) {
         using cluster::group_request_kind;
-        std::vector<group_id> groups = node_->map()->ready_groups();
-        if (!is_last) std::erase_if(groups, [&](group_id group) { return node_->leader_of(group) != node_->self(); });
-        if (groups.empty()) return;
-        auto const ask = [&](group_id group, group_request_kind kind, std::uint64_t number) {
+        auto const ask = [&](group_id group, group_request_kind kind,
+                             std::uint64_t number) -> std::optional<std::string> {
             try {
-                return std::optional(node_->ask(group, kind, codec::pack(number), nullptr, patience));
+                return node.ask(group, kind, codec::pack(number), nullptr, interval);
             } catch (std::exception const&) {
-                return std::optional<std::string>();  // The group has no leader. A later round makes up for it.
+                return std::nullopt;  // The group has no leader. A later round makes up for it.
             }
         };
-        auto const reply = ask(cluster::root_group, group_request_kind::time, 1);
-        if (!reply) return;
-        group_time const time = codec::unpack<cluster::issued_time>(*reply).time;
-        node_->in_parallel(groups.size(), [&](std::size_t i) { ask(groups[i], group_request_kind::archive, time); });
+        if (!ask(cluster::root_group, group_request_kind::time, 1)) return;
+        group_time const time = node.time().now();
+        node.in_parallel(groups.size(), [&](std::size_t i) { ask(groups[i], group_request_kind::archive, time); });
+    }
+
+    /// It uses a task, because a leader without a majority can wait for long. A stopping node also asks the groups that
+    /// it does not lead, because the whole cluster may be stopping.
+    void advance_time(bool is_last) {
+        std::vector<group_id> groups = node_->map()->ready_groups();
+        if (!is_last) std::erase_if(groups, [&](group_id group) { return node_->leader_of(group) != node_->self(); });
+        bool const is_busy = time_logged_.valid() && time_logged_.wait_for(interval * 0) != std::future_status::ready;
+        if (groups.empty() || (is_last ? !reaches_majority() : is_busy)) return;
+        auto const task = std::make_shared<std::packaged_task<void()>>(
+            [node = node_, groups = std::move(groups)] { log_new_time(*node, groups); });
+        std::future<void> ended = task->get_future();
+        if (!node_->spawn([task] { (*task)(); })) return;
+        time_logged_ = std::move(ended);
+        time_logged_.wait_for(is_last ? 2 * interval : interval / 2);
+    }
+
+    bool reaches_majority() const {
+        std::vector<cluster::member_status> const members = root_.status().members;
+        auto const is_reached = [](auto const& member) {
+            return member.is_voter && (member.is_self || member.is_reachable);
+        };
+        return 2 * std::ranges::count_if(members, is_reached) >
+               std::ranges::count_if(members, &cluster::member_status::is_voter);
     }
 
     // ---- copying ----
@@ -276,7 +299,8 @@ private:
     mvcc::background_listener const listener_;
     cluster::group_node* node_ = nullptr;
 
-    // Only the thread uses these two.
+    // Only the thread uses these three.
+    std::future<void> time_logged_;
     std::map<group_id, group_progress> groups_;
     std::string last_failure_;
 
