@@ -1,5 +1,8 @@
 #!/usr/bin/env python3
-"""The WAL archive of a cluster, and restores to points in time from it, on real servers."""
+"""The WAL archive of a cluster, and restores to points in time from it, on real servers.
+
+`point_in_time.py BUILD_FOLDER Long` runs the slower tests, which ctest leaves out.
+"""
 
 import contextlib
 import datetime
@@ -9,6 +12,7 @@ import random
 import shutil
 import struct
 import subprocess
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -18,6 +22,7 @@ from stage import Client, psql, servers
 
 ACCOUNTS = 40
 POSITION_BYTES = 52
+STAGED_COMMIT = b"\x01\x0d\0\0\0\x0fc"  # A put of the record of a staged commit begins like this.
 TABLES = f"""create table accounts{{0}} (id int primary key, balance int not null, owner text unique);
     insert into accounts{{0}} select i, 100, 'o' || i from generate_series(1, {ACCOUNTS}) i;
     create table transfers{{0}} (id bigserial primary key, source int, target int, began timestamptz)"""
@@ -58,7 +63,7 @@ def blank_entries(group: pathlib.Path, is_blanked: Callable[[bytes], bool]) -> i
     return count
 
 
-class PointInTime(stage.Stage):
+class Archiving(stage.Stage):
     def start_cluster(self, *options: str) -> None:
         self.archive = self.folder / "archive"
         self.nodes = servers.cluster(stage.PHANTOMD, self.folder, "--archive", str(self.archive), *options)
@@ -74,8 +79,26 @@ class PointInTime(stage.Stage):
         query = "select count(*), bool_and(state = 'ready') from phantom.groups where raft_group > 0"
         self.eventually(self.nodes[0], query, [f"{count}|t"])
 
+    def await_spread(self, table: str, groups: int) -> None:
+        query = f"select count(distinct raft_group), min(raft_group) > 0 from phantom.shard_spans where relation = '{table}'::regclass"
+        self.eventually(self.nodes[0], query, [f"{groups}|t"])
+
     def back_up(self, name: str, node: int = 0) -> None:
         self.sql(self.nodes[node], f"select phantomdb_backup('{self.folder / name}')")
+
+    def await_archive(self) -> None:
+        """Returns once each group has archived a time that was issued after the call. Each round logs one and then copies."""
+        groups = self.run_sql("select raft_group from phantom.groups")
+        deadline = time.monotonic() + 100
+        for _ in range(2):
+            sizes = {group: self.archived_bytes(group) for group in groups}
+            for group, size in sizes.items():
+                while self.archived_bytes(group) == size:
+                    self.assertLess(time.monotonic(), deadline)
+                    time.sleep(0.02)
+
+    def archived_bytes(self, group: str) -> int:
+        return sum(file.stat().st_size for file in self.archive.glob(f"group-{group}/log-*"))
 
     def stop_cluster(self) -> None:
         for node in self.nodes:
@@ -138,8 +161,10 @@ class PointInTime(stage.Stage):
             for thread in threads:
                 thread.join()
 
-    def test_restores_equal_the_history_through_kills_and_new_groups(self) -> None:
-        self.start_cluster("--set", "phantomdb.election_timeout=700", "--set", "phantomdb.cluster_timeout=60000", "--set", "max_prepared_transactions=1")
+
+class PointInTime(Archiving):
+    def test_restores_equal_the_history_through_kills_and_moves(self) -> None:
+        self.start_cluster("--set", "phantomdb.election_timeout=1000", "--set", "phantomdb.cluster_timeout=60000", "--set", "max_prepared_transactions=1")
         quiet: list[tuple[str, str, str, list[str]]] = []  # backup, time, query, its result
         busy: list[tuple[str, str, str]] = []  # backup, time, suffix of the tables
 
@@ -159,10 +184,13 @@ class PointInTime(stage.Stage):
         record("one group", "accounts1", "transfers1")
         with self.transfers("1") as later:
             self.set_groups(3)
+            self.back_up("while shards move")
             busy.append(("one group", later(), "1"))
+            self.await_spread("accounts1", 3)
+            self.await_spread("transfers1", 3)
 
-        self.run_sql(TABLES.format(2) + "; create table large (id int primary key, text text)")
-        self.assertEqual(self.run_sql("select count(distinct raft_group) from phantom.shards where relation::text = 'accounts2'"), ["3"])
+        self.run_sql(TABLES.format(2) + "; create table large (id int primary key, text text) with (keep_changes = '1h')")
+        self.await_spread("accounts2", 3)
         with self.transfers("2") as later:
             later()
             self.back_up("three groups", 2)
@@ -171,10 +199,12 @@ class PointInTime(stage.Stage):
                 stage.crash(node)
                 self.await_groups(3)
                 busy.append(("three groups", later(), "2"))
-        everything = "accounts1", "transfers1", "accounts2", "transfers2", "large"
-        record("one group", *everything)
+        record("one group", "accounts1", "transfers1", "accounts2", "transfers2")
+        transfers = {"1": set(self.run_sql("select * from transfers1"))}
+        self.run_sql("drop table accounts1, transfers1")
 
-        self.run_sql("set work_mem = '64kB'; insert into large select i, repeat(md5(i::text), 30) from generate_series(1, 20000) i")
+        everything = "accounts2", "transfers2", "large", "(select position as id, * from phantom.changes('large'))"
+        self.run_sql("set phantomdb.operator_memory = 16; insert into large select i, i from generate_series(1, 8000) i")
         record("three groups", *everything)
         self.run_sql("begin; truncate large; insert into large select i, 'new' from generate_series(1, 50) i; commit")
         record("three groups", *everything)
@@ -182,11 +212,11 @@ class PointInTime(stage.Stage):
         record("three groups", *everything)
         prepared_at = now()
         self.run_sql("commit prepared 'later'")
-        record("three groups", *everything)
-        # MOVE
-        record("three groups", *everything)
-        transfers = {suffix: set(self.run_sql(f"select * from transfers{suffix}")) for suffix in "12"}
+        record("while shards move", *everything)
+        transfers["2"] = set(self.run_sql("select * from transfers2"))
+        self.await_archive()
         self.stop_cluster()
+        self.assertTrue(any(STAGED_COMMIT in file.read_bytes() for file in self.archive.glob("group-1/log-*")))
 
         for backup, until, query, rows in quiet:
             with self.subTest(backup=backup, until=until), self.restored(backup, until if until != quiet[-1][1] else None) as server:
@@ -224,13 +254,27 @@ class PointInTime(stage.Stage):
             node.wait_until_ready()
         self.await_groups(2)
         rows, before = self.run_sql(ROWS.format("accounts")), now()
+        self.await_archive()
         self.run_sql("update accounts set owner = 'the last commit ' || id")
         last_rows, after = self.run_sql(ROWS.format("accounts")), now()
         self.eventually(self.nodes[0], "select folder, position > 0, file like 'group-0/log-%' from phantom.archive", [f"{self.archive}|t|t"])
         self.eventually(self.nodes[0], alert, ["0"])
+        self.await_archive()
         self.stop_cluster()
         with self.restored("backup", after) as server:
             self.assertEqual(self.sql(server, ROWS.format("accounts")), last_rows)
+
+        with self.subTest("a new cluster"):
+            node_options = "--node-id", "1", "--peers", f"1=127.0.0.1:{servers.free_port()}", "--cluster-name", "restored"
+            self.assertEqual(self.restore("backup", "--until", before, *node_options).returncode, 0)
+            first = self.start("restored", *node_options, "--archive", str(self.archive))
+            self.assertEqual(self.sql(first, ROWS.format("accounts")), rows)
+            first.wait(lambda: "belongs to another cluster" in first.log(), 60)
+            self.sql(first, f"select phantomdb_backup('{self.folder}/foreign')")
+            first.kill()
+            self.restore_fails("does not continue this backup", "foreign")
+            with self.assertRaisesRegex(RuntimeError, "archive of its own"):
+                self.start("single", "--archive", str(self.archive))
 
         with self.subTest("a commit in several groups is whole or absent"):
             group = self.archive / "group-2"
@@ -250,15 +294,66 @@ class PointInTime(stage.Stage):
             shutil.rmtree(group)
             self.restore_fails("group 2 ends before this backup", "backup")
 
-        with self.subTest("another cluster"):
-            peers = f"1=127.0.0.1:{servers.free_port()}"
-            other = self.start("other", "--node-id", "1", "--peers", peers, "--archive", str(self.archive))
-            other.wait(lambda: "belongs to another cluster" in other.log(), 60)
-            self.assertEqual(psql(other, f"select phantomdb_backup('{self.folder}/foreign')").returncode, 0)
-            self.restore_fails("does not continue this backup", "foreign")
-            with self.assertRaisesRegex(RuntimeError, "archive of its own"):
-                self.start("single", "--archive", str(self.archive))
+
+class Long(Archiving):
+    def test_followers_archive_for_a_leader_that_does_not(self) -> None:
+        self.start_cluster(*servers.STEADY)
+        self.run_sql(TABLES.format(""))
+        self.back_up("backup")
+        node = self.nodes[0]
+        at = node.command.index("--archive")
+        node.command[at : at + 2] = ["--no-archive"]
+        node.restart()
+        self.run_sql("update accounts set balance = 1")
+        before = now()
+        while psql(node, "show in_hot_standby").stdout != "off\n":
+            psql(self.leader_of(self.nodes), "select phantom.transfer_leadership(1)")
+        self.run_sql("update accounts set balance = 2, owner = 'without a mark ' || id")
+        node.wait(lambda: any(b"without a mark" in file.read_bytes() for file in self.archive.glob("group-0/log-*")), 100)
+        self.stop_cluster()
+        with self.restored("backup") as server:
+            self.assertEqual(self.sql(server, "select distinct balance from accounts"), ["2"])
+        self.restore_fails("a leader that did not archive", "backup", "--until", before)
+
+    def test_a_group_that_is_removed_during_an_outage_is_archived(self) -> None:
+        self.start_cluster(*servers.STEADY)
+        self.set_groups(3)
+        self.run_sql(TABLES.format(""))
+        self.await_spread("accounts", 3)
+        self.back_up("backup")
+        self.archive.rename(self.folder / "away")
+        with self.transfers("") as later:
+            times = [later()]
+            self.run_sql("select phantom.set_goal('groups', '2')")
+            times.append(later())
+            self.await_groups(2)
+            times.append(later())
+        rows = self.run_sql(ROWS.format("transfers"))
+        time.sleep(3)  # Without the archive, the nodes would now have deleted the group's files.
+        (self.folder / "away").rename(self.archive)
+        self.nodes[0].wait(lambda: len(list(self.folder.glob("node*/data/groups/*"))) == 2 * len(self.nodes), 100)
+        self.stop_cluster()
+        for until in times:
+            with self.restored("backup", until) as server:
+                self.assertEqual(self.sql(server, INVARIANTS.format("")), [f"{100 * ACCOUNTS}|0|t"])
+        with self.restored("backup") as server:
+            self.assertEqual(self.sql(server, ROWS.format("transfers")), rows)
+
+    def test_a_large_commit_spans_several_files(self) -> None:
+        self.start_cluster(*servers.STEADY)
+        self.run_sql("create table large (id int primary key, text text)")
+        self.back_up("backup")
+        self.run_sql("insert into large select i, repeat(md5(i::text), 30) from generate_series(1, 60000) i")
+        rows = self.run_sql(ROWS.format("large"))
+        self.stop_cluster()
+        files = sorted(self.archive.glob("group-0/log-*"))
+        self.assertGreater(len(files), 4)
+        with self.restored("backup") as server:
+            self.assertEqual(self.sql(server, ROWS.format("large")), rows)
+        files[2].unlink()
+        self.restore_fails("group 0 is damaged", "backup")
 
 
 if __name__ == "__main__":
+    sys.argv[1:] = sys.argv[1:] or ["PointInTime"]
     stage.main()
