@@ -78,6 +78,7 @@ class GroupQueries(Stage):
         self.check_what_travels()
         self.check_lookups()
         self.check_pipelines()
+        self.check_a_move()
         self.check_a_silent_group()
 
     def check_results(self):
@@ -149,6 +150,27 @@ class GroupQueries(Stage):
         lookups = partial(batch, *(("find", f"name {i}") for i in range(100, 300)))
         self.assertLess(self.count_calls(lookups, list(range(100, 300))), 20)
         batch.exchange(pipelines.message(b"Q", b"commit\0"))
+
+    def check_a_move(self):
+        queries = f"{GROUPED}; select id from orders where id % 9 = 0 order by id desc; select count(*), sum(amount) from {JOINED}"
+        wanted = self.single(queries)
+        writer, reader, _ = self.clients
+        self.assertEqual(reader(f"select from phantom.split('orders', 1501); {queries}")[-len(wanted) :], wanted)
+        self.assertEqual(self.shards_line(reader, GROUPED)[:2], [2, 4])
+        [row] = reader("select shard, nodes[1] from phantom.shards where shard = phantom.shard_of('orders', 2000)")
+        shard, source = map(int, row.split("|"))
+        target = source % 3 + 1
+        commits = f"select commits from phantom.groups where raft_group > 0 and leader = {target}"
+        [before] = reader(commits)
+
+        # The lock holds up the hand-over, so the target keeps rows that it does not own. Its first commit claims it.
+        writer("begin; select from orders where id = 2000 for update")
+        self.sql(self.nodes[2], f"select phantom.move_shard({shard}, {source}, {target})")
+        self.eventually(self.nodes[1], f"select ({commits}) > {before} + 2", ["t"])
+        self.assertEqual(reader(f"begin isolation level repeatable read; {queries}"), wanted)
+        writer("rollback")
+        self.eventually(self.nodes[2], f"select nodes[1], state from phantom.shards where shard = {shard}", [f"{target}|settled"])
+        self.assertEqual(reader(f"{queries}; commit; {queries}"), wanted * 2)
 
     def check_a_silent_group(self):
         asker = self.leader_of(self.nodes)
