@@ -126,7 +126,7 @@ class Moves(Rebalancing):
             self.assertEqual(writer("begin; update accounts set balance = 7 where id = 1"), [])
             self.sql(node, "select phantom.set_goal('groups', '2')")
             while not any("postponed" in one.log() for one in self.nodes.values()):
-                self.assertEqual(self.sql(node, f"{SUMS}; {owners}"), [*WHOLE, "1|0"])
+                self.assertEqual(self.sql(node, f"{SUMS}; {owners}"), [*WHOLE, "0|"])
                 time.sleep(0.3)
             self.assertEqual(reader(f"begin isolation level repeatable read; {SUMS}"), WHOLE)
             self.assertEqual(writer("update accounts set balance = 7 where id = 2; commit"), [])

@@ -67,7 +67,7 @@ shard_planner::step shard_planner::hash_rising_keys(group_id source) const {
 
 /// Moves the shard, or the part of one, that brings the target closest to the mean and separates the fewest transactions.
 shard_planner::step shard_planner::move_load(group_id source, group_id target, shard_step_kind kind) const {
-    constexpr double saturated_rate = 10 * least_balanced_rate, split_cost = 0.2, crossing_cost = 4;
+    constexpr double saturated_rate = 10 * least_balanced_rate, split_cost = 0.2, crossing_cost = 3;
     double total = loads_.of_group(root_group);
     for (auto const& [group, record] : map_.groups()) total += loads_.of_group(group);
     double const mean = total / static_cast<double>(groups_for("").size());
@@ -83,24 +83,24 @@ shard_planner::step shard_planner::move_load(group_id source, group_id target, s
         bool moves_upper;
     };
     std::optional<candidate> best;
-    auto const consider = [&](double load, candidate option) {
-        // The larger of the two groups must get smaller by a good part, or the same load could move back.
-        bool const helps = is_emptied ? load < 1.4 * amount : target_load + load < source_load - amount / 4;
-        if (!helps || load < amount / 4) return;
-        option.cost += std::abs(load - amount) / amount;
+    auto const consider = [&](double load, double crossing_load, candidate option) {
+        // The two groups must come closer by a good part, or the same load could move back.
+        if (load < amount / 4 || (!is_emptied && load > 0.75 * (source_load - target_load))) return;
+        // Transactions that cross cost two-phase commits, which would outweigh a small correction.
+        if (source_load < 1.5 * mean && 2 * crossing_load > load) return;
+        option.cost += (std::abs(load - amount) + crossing_cost * crossing_load) / amount;
         if (!best || option.cost < best->cost) best = std::move(option);
     };
     for (group_shard const* const shard : whole_ranges()) {
         if (shard->group != source || (is_emptied ? is_open(*shard) : picture_.recently_moved.contains(shard->number)))
             continue;
         double const load = loads_.of_shard(*shard);
-        consider(load, {0, shard, {}, false});
+        consider(load, 0, {0, shard, {}, false});
         if (load < amount) continue;
         for (split_choice const& choice : loads_.split_choices(*shard)) {
             if (choice.crossing > 0.5 && source_load < saturated_rate) continue;
-            double const cost = split_cost + crossing_cost * choice.crossing;
-            consider(choice.load_below, {cost, shard, choice.home, false});
-            consider(load - choice.load_below, {cost, shard, choice.home, true});
+            consider(choice.load_below, choice.crossing * load, {split_cost, shard, choice.home, false});
+            consider(load - choice.load_below, choice.crossing * load, {split_cost, shard, choice.home, true});
         }
     }
     if (!best) return std::nullopt;
