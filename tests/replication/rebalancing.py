@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Shards move between Raft groups on real servers, under load and through kills. docs/internals/rebalancing.md.
 
-`rebalancing.py BUILD_FOLDER Growth` runs the long test of automatic growth, which ctest leaves out.
+`rebalancing.py BUILD_FOLDER Growth ManyKills` runs the long tests, which ctest leaves out.
 """
 
 import concurrent.futures
 import contextlib
 import random
+import re
+import subprocess
 import sys
 import threading
 import time
@@ -64,6 +66,7 @@ class Rebalancing(Stage):
 
     def check_rows(self, node: servers.Phantomd, entries: int | None = None) -> None:
         self.eventually(node, f"{SUMS}; {MISMATCHES}; {DOCUMENTS}", [*WHOLE, "0", str(ACCOUNTS), *self.documents])
+        self.assertEqual(self.sql(node, "select * from phantomdb_check()"), [])
         [count] = self.sql(node, "select count(*) from entries")
         self.assertGreaterEqual(int(count), 2 * self.commits)
         if entries is not None:
@@ -114,25 +117,46 @@ class Moves(Rebalancing):
             self.spread_over(2)
             self.check_rows(self.nodes[2])
             self.spread_over(3)
+            # The estimate counts all keys that a group stores, so it would show those that a source has kept.
+            self.eventually(node, f"select sum(rows) < {1.15 * ACCOUNTS} from phantom.shard_spans where relation = 'accounts'::regclass", ["t"])
             self.spread_over(2)
         self.check_rows(self.nodes[3], 2 * self.commits)
         self.eventually(node, GROUPS, ["2"])
 
-    def test_a_move_waits_for_a_writer_and_leaves_older_snapshots_their_rows(self) -> None:
+    def test_moves_respect_open_transactions(self) -> None:
         node = self.found()
         self.sql(node, "drop table entries, documents; drop index accounts_balance_idx")
         owners = "select count(distinct raft_group), min(raft_group) from phantom.shard_spans where relation = 'accounts'::regclass"
         with Client(self.nodes[2]) as writer, Client(self.nodes[3]) as reader:
             self.assertEqual(writer("begin; update accounts set balance = 7 where id = 1"), [])
             self.sql(node, "select phantom.set_goal('groups', '2')")
-            while not any("postponed" in one.log() for one in self.nodes.values()):
-                self.assertEqual(self.sql(node, f"{SUMS}; {owners}"), [*WHOLE, "0|"])
-                time.sleep(0.3)
+            self.eventually(node, f"{GROUPS} and state = 'ready'", ["2"])
+            for _ in range(5):  # The hand-over must let these writers pass.
+                self.assertEqual(self.sql(node, f"update accounts set balance = 0 where id = 3; {owners}"), ["0|"])
+                time.sleep(0.2)
             self.assertEqual(reader(f"begin isolation level repeatable read; {SUMS}"), WHOLE)
             self.assertEqual(writer("update accounts set balance = 7 where id = 2; commit"), [])
             self.eventually(node, owners, ["2|1"])
             self.assertEqual(self.sql(node, SUMS), [f"{ACCOUNTS}|14"])
             self.assertEqual(reader(SUMS), WHOLE)
+        self.sql(node, "update accounts set balance = 0 where id <= 2")
+        self.split_for_size_and_join_a_family(node)
+
+    def split_for_size_and_join_a_family(self, node: servers.Phantomd) -> None:
+        self.sql(node, f"create table notes (account int primary key, n int); insert into notes select i, 0 from generate_series(1, {ACCOUNTS}) i")
+        self.sql(node, "select phantom.set_goal('shard_size', '300kB')")
+        shards = "select count(*) from phantom.shard_spans where relation = '{}'::regclass and raft_group > 0"
+        self.eventually(node, f"{shards.format('accounts')}; {shards.format('notes')}", ["4", "2"])
+        self.sql(node, "select phantom.split('accounts', 1000)")
+        with Client(self.nodes[2]) as first, Client(self.nodes[3]) as second:
+            # Each of the two transactions writes what the other one has read, and the second reads in the new groups.
+            self.assertEqual(first("begin isolation level serializable; select sum(n) from notes"), ["0"])
+            self.sql(node, "alter table notes set (beside = 'accounts')")
+            apart = "select count(*) from notes where phantom.shard_of('notes', account) <> phantom.shard_of('accounts', account)"
+            self.eventually(node, apart, ["0"])
+            self.assertEqual(second(f"begin isolation level serializable; {SUMS}; update notes set n = 1; commit"), WHOLE)
+            self.assertEqual(first("update accounts set balance = 1 where id = 1; commit"), ["40001"])
+        self.assertEqual(self.sql(node, "select count(*), sum(n) from notes"), [f"{ACCOUNTS}|{ACCOUNTS}"])
 
 
 class Kills(Rebalancing):
@@ -150,6 +174,7 @@ class Kills(Rebalancing):
                     crash(self.nodes[number])
                 self.await_spread(groups)
         self.check_rows(self.nodes[2])
+        print(f"{sum(one.log().count('postponed') for one in self.nodes.values())} moves were postponed", file=sys.stderr)
 
 
 class ManyKills(Kills):
@@ -187,6 +212,19 @@ class Growth(Rebalancing):
                 self.assertEqual(psql(self.leader_of([self.nodes[n] for n in (1, 2, 3)]), f"select phantom.remove_node({number})").stderr, "")
         print(f"{self.commits} transactions, none failed", file=sys.stderr)
         self.check_rows(node, 2 * self.commits)
+
+    def test_rising_keys_are_spread_by_hash(self) -> None:
+        node = self.found()
+        for number in (4, 5):
+            self.launch(number).wait_until_ready()
+        self.sql(node, "create table events (id bigserial primary key, n int)")
+        address = f"postgresql://postgres@127.0.0.1:{node.port}/postgres"
+        command = ["pgbench", "-n", "-c", "4", "-R", "500", "-T", "60", "-f", "-", address]
+        run = subprocess.run(command, input="insert into events (n) values (1);", capture_output=True, text=True, check=True)
+        [count] = re.findall(r"actually processed: (\d+)", run.stdout)
+        last_groups = """select count(*) from events; select count(distinct raft_group) from phantom.shards
+            where shard in (select phantom.shard_of('events', id) from events order by id desc limit 200)"""
+        self.assertEqual(self.sql(node, last_groups), [count, "5"])
 
 
 if __name__ == "__main__":

@@ -87,7 +87,7 @@ shard_planner::step shard_planner::move_load(group_id source, group_id target, s
         // The two groups must come closer by a good part, or the same load could move back.
         if (load < amount / 4 || (!is_emptied && load > 0.75 * (source_load - target_load))) return;
         // Transactions that cross cost two-phase commits, which would outweigh a small correction.
-        if (source_load < 1.5 * mean && 2 * crossing_load > load) return;
+        if (source_load < 1.5 * mean && 4 * crossing_load > load) return;
         option.cost += (std::abs(load - amount) + crossing_cost * crossing_load) / amount;
         if (!best || option.cost < best->cost) best = std::move(option);
     };
