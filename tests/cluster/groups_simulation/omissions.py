@@ -1,0 +1,145 @@
+"""Lists the omissions that find_omissions.py plants in a copy of the source, and that the simulation must detect.
+
+An edit replaces text that occurs exactly once in a file. In the new text, OMIT is true while its omission is planted.
+Without any omission, the edited code must behave as the original does.
+
+The rules about several oracles have no omission here, because a cluster has one oracle.
+"""
+from typing import NamedTuple
+
+
+class Edit(NamedTuple):
+    file: str  # It is relative to include/phantomdb.
+    old: str
+    new: str
+
+
+def replace(file: str, old: str, new: str) -> Edit:
+    """A file without a folder is in cluster/groups."""
+    return Edit(file if "/" in file else "cluster/groups/" + file, old, new)
+
+
+def skip(file: str, statement: str) -> Edit:
+    """Leaves out the statement that begins with this text."""
+    return replace(file, statement, "if (!OMIT) " + statement)
+
+
+def falsify(file: str, condition: str) -> Edit:
+    return replace(file, condition, f"(!OMIT && {condition})")
+
+
+def ignore_time_of(request_kind: str) -> Edit:
+    """Every request carries its sender's time, so a rule about one kind's time has to be left out here too."""
+    statement = "time_->raise(asked.time);"
+    return replace("node.ipp", statement, f"if (!OMIT || asked.kind != group_request_kind::{request_kind}) {statement}")
+
+
+OMISSIONS: dict[str, list[Edit]] = {
+    # ---- the oracle and snapshots ----
+    "new_oracle_trusts_its_clock": [skip("replica.ipp", "if (group_ == root_group) node_.time().raise(")],
+    "deposed_oracle_answers": [
+        replace("oracle.ipp", "root.close_below(time, epoch)",
+                "OMIT ? root.history().position() : root.close_below(time, epoch)")],
+    "snapshot_from_own_clock": [
+        replace("snapshot.ipp", "issued_time const issued = node_.times().issue();",
+                "if (OMIT) node_.time().raise(std::max(node_.time().now() + 1, node_.root().shard().wall_time()));"
+                "issued_time const issued ="
+                " OMIT ? issued_time{node_.time().now(), node_.root().history().position()} : node_.times().issue();")],
+    # Snapshots share no requests. This makes them take an answer that has only just arrived, which is just as old.
+    "joins_request_in_flight": [
+        replace("oracle.ipp", "++node_.counters().times;",
+                "if (OMIT && next_row_ != 0 && period_start_ == node_.around().now()) return {next_row_, row_end_};"
+                "if (OMIT) {"
+                " auto const answer ="
+                "  codec::unpack<issued_time>(node_.ask(root_group, group_request_kind::time, codec::pack(count)));"
+                " period_start_ = node_.around().now(), next_row_ = answer.time, row_end_ = answer.barrier;"
+                " return answer; }"
+                "++node_.counters().times;")],
+    # One oracle has issued every time that a session can name. The nearest omission is not to go above those times.
+    "session_forgets_its_time": [replace("oracle.ipp", "known + count", "known + (OMIT ? 0 : count)")],
+
+    # ---- the time of a group ----
+    "commit_ignores_times_seen": [skip("replica_orders.ipp", "node_.time().raise(order.time);")],
+    # A node keeps one time for all its sessions. A commit carries it, and the replies to reads raise it.
+    "commit_ignores_earlier_transactions": [skip("part.hpp", "order.locks.time = node_->time().now();")],
+    "commit_ignores_earlier_reads": [skip("node.ipp", "time_->raise(reply.time);")],
+    "read_does_not_raise_time": [
+        ignore_time_of("read"),
+        replace("replica.ipp", "close_below(time, epoch)", "close_below(OMIT ? 0 : time, epoch)")],
+    "outcome_does_not_raise_time": [
+        ignore_time_of("outcome"),
+        skip("replica_orders.ipp", "node_.time().raise(request.commit_time.value_or(0));")],
+    "new_leader_skips_oracle": [skip("replica_orders.ipp", "node_.times().issue();")],
+
+    # ---- reads ----
+    "read_ignores_entries_in_flight": [replace("replica.ipp", "await_position(proposed,", "await_position(OMIT ? 0 : proposed,")],
+    "read_skips_barrier": [replace("replica.ipp", "        catch_up();", "if (!OMIT || group_ == root_group) catch_up();")],
+    "read_ignores_prepared": [
+        replace("history.ipp", "if (!overlaps(commit->writes)) continue;",
+                "if (OMIT && time != newest_time && commit->state == commit_state::prepared) continue;"
+                "if (!overlaps(commit->writes)) continue;")],
+    "newest_read_ignores_prepared": [
+        replace("replica.ipp", "return wanted.overlaps(writes);",
+                "return !(OMIT && opened.time == newest_time) && wanted.overlaps(writes);")],
+    "late_outcome_always_visible": [replace("history.ipp", "commit->commit_time < time", "(OMIT || commit->commit_time < time)")],
+
+    # ---- participants and validation ----
+    "locked_groups_stay_out": [skip("transaction_commit.ipp", "if (locks_in(owner, group) > 0) orders.try_emplace(group);")],
+    "read_groups_stay_out": [
+        replace("transaction_commit.ipp", "for (auto const& [group, read] : snapshot->reads()) {",
+                "for (auto const& [group, read] : snapshot->reads()) { if (OMIT && !orders.contains(group)) continue;")],
+    "validation_ignores_prepared": [
+        falsify("mvcc/commit_queue.hpp", "other->may_be_committed"),
+        skip("mvcc/commit_queue.hpp", "refuse_if_read(footprint->reads, other->writes,")],
+    "prepared_reads_unprotected": [skip("mvcc/commit_queue.hpp", "refuse_if_read(other->reads, writes,")],
+    "new_leader_forgets_locks": [
+        replace("mvcc/held_transactions.hpp", "highest = std::max(highest, label.transaction);",
+                "highest = std::max(highest, label.transaction);"
+                "if (OMIT && made->footprint) { queue_.protect_again(made->footprint); continue; }")],
+
+    # ---- the commit point and recovery ----
+    "acknowledges_first_vote": [
+        replace("two_phase.ipp", "if (!*decided) std::rethrow_exception(*failure);",
+                "if (!*decided && !(OMIT && votes.front() != 0)) std::rethrow_exception(*failure);")],
+    "own_time_is_commit_time": [
+        replace("replica_orders.ipp", "commit_record{state, request.commit_time.value_or(0),",
+                "commit_record{state, OMIT ? record->time : request.commit_time.value_or(0),")],
+    # A refusal and a prepare take one lock, so they cannot pass each other in the log. This prepare ignores a refusal.
+    "votes_by_entry": [replace("replica_orders.ipp", "stored_record(order.id) ||", "(!OMIT && stored_record(order.id)) ||")],
+    "recovery_without_refusal": [skip("replica_orders.ipp", "commit_records(std::move(batch), epoch);")],
+    "aborts_on_timeout": [
+        replace("two_phase.ipp", "outcome(std::ranges::max(votes)) :", "outcome(std::ranges::max(votes)) : OMIT ? outcome() :")],
+    "outcome_forgotten_at_once": [
+        replace("replica_orders.ipp", "batch.erase(mvcc::held_label_key(name));",
+                "if (OMIT) batch.erase(request.id.record_key()); batch.erase(mvcc::held_label_key(name));")],
+    "outcome_forgotten_before_client": [
+        replace("two_phase.ipp", "auto const process = finished_below.find(id.process);",
+                "auto const process = OMIT ? finished_below.end() : finished_below.find(id.process);"),
+        skip("two_phase.ipp", "if (now - silent_since_.try_emplace(")],
+
+    # ---- DDL ----
+    "definition_in_root_only": [
+        replace("transaction.ipp", "if (!is_granted || group == root_group) continue;",
+                "if (OMIT || !is_granted || group == root_group) continue;")],
+    "no_catalog_version_check": [skip("transaction.ipp", "if (!order.reads) check_tables(")],
+
+    # ---- ownership and moves ----
+    "read_trusts_the_map": [replace("replica.ipp", "result.is_moved = ", "result.is_moved = !OMIT && ")],
+    "lock_trusts_the_map": [
+        falsify("replica_orders.ipp", "stored_number(newest, ownership_key(claim.number)) != claim.generation")],
+    "validation_ignores_owner": [skip("transaction_commit.ipp", "for (shard_claim const& claim : read.claims)")],
+    "hand_over_without_lock": [skip("mover.ipp", "lock_out_writers(transaction, change, shards);")],
+    "hand_over_without_new_time": [skip("transaction_commit.ipp", "if (commit.hands_over()) node_.times().issue();")],
+
+    # ---- the rules for short paths, waiting locks, unlocked writes and late messages ----
+    "outcome_to_all_at_once": [falsify("two_phase.ipp", "decided && others.front() == root_group")],
+    "attempt_trusts_its_reads": [falsify("replica_orders.ipp", "(row && row->lsn > order.reads->position)")],
+    "read_trusts_any_leader": [replace("replica.ipp", "bool const is_trusted = ", "bool const is_trusted = OMIT || ")],
+    "deadlocks_across_groups_stay": [skip("node.ipp", "deadlocks_->tick();")],
+    "unlocked_writes_overtake": [skip("replica_orders.ipp", "await_earlier_writers(history_,")],
+    "failed_prepare_keeps_its_lock": [skip("replica_orders.ipp", "if (caller.owner != nullptr) shard().locks().release_since(")],
+    "late_prepare_is_accepted": [falsify("replica_orders.ipp", "node_.commits().is_forgotten(order.id)")],
+    "lost_commit_counts_as_aborted": [
+        replace("history.ipp", "if (mark.ends_with(", "if (!OMIT && mark.ends_with(")],
+    "open_snapshots_are_not_reported": [skip("snapshot_reports.ipp", "needs.times.insert(one.time);")],
+}
