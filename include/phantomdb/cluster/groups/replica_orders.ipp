@@ -218,8 +218,10 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
             return {order_status::done, record->time, 0};
     }
     require_time(caller.epoch);
-    if (order_status const status = take_locks(caller, order.locks, false).status; status != order_status::done)
-        return {status, node_.time().now(), 0};
+    // A commit waits for its shards, because the root group shows a new map before the hand-over frees their locks.
+    lock_result const locked =
+        order.locks.claims.empty() ? take_locks(caller, order.locks, false) : lock(caller, order.locks);
+    if (locked.status != order_status::done) return {locked.status, node_.time().now(), 0};
 
     if (order.reads) order.reads->seen_commits = std::move(order.seen_commits);
     mvcc::commit_request request{storage::write_batch::from_bytes(std::move(order.batch)),

@@ -143,6 +143,8 @@ std::map<group_id, commit_order> distributed_transaction::orders_of(owner_type& 
             order.reads.emplace();
             order.position = ~storage::lsn_type{0};
         }
+        order.locks.identity.id = id_;
+        order.locks.timeout_ms = owner.options().lock_timeout.count;
         order.is_stamped = commit.is_stamped && group == root_group;
         order.leaves_catalog_to_leader = leaves_catalog_;
     }
