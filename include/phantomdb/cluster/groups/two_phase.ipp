@@ -46,7 +46,7 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     } catch (std::exception const&) {
         decided.reset();
     }
-    if (decided == std::optional(outcome()) && is_late()) decided.reset();
+    if (decided && !decided->has_value() && is_late()) decided.reset();
     auto const progress = deliver(id, participants, decided);
     if (!decided) throw coordinator::unknown_error("Check phantom.transaction_status before you run it again.");
 
