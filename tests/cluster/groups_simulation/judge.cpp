@@ -207,7 +207,8 @@ private:
         group_time const time = commits_[transaction.number].time;
         if (changes[place].time > time) fail("a commit is older than what it has read", transaction, read.key);
         if (world_.plan.levels == level_mix::serializable && read.key.of != table::catalog &&
-            place + 1 < changes.size() && changes[place + 1].time < time)
+            place + 1 < changes.size() &&
+            (changes[place + 1].time < time || changes[place + 1].committed_at < transaction.commit_began))
             fail("what was read has changed before the commit", transaction, read.key);
     }
 

@@ -139,6 +139,7 @@ OMISSIONS: dict[str, list[Edit]] = {
     "unlocked_writes_overtake": [skip("replica_orders.ipp", "await_earlier_writers(history_,")],
     "failed_prepare_keeps_its_lock": [skip("replica_orders.ipp", "if (caller.owner != nullptr) shard().locks().release_since(")],
     "late_prepare_is_accepted": [falsify("replica_orders.ipp", "node_.commits().is_forgotten(order.id)")],
+    "forgotten_commit_counts_as_aborted": [skip("two_phase.ipp", "if (decided && !decided->has_value() && is_late())")],
     "lost_commit_counts_as_aborted": [
         replace("history.ipp", "if (mark.ends_with(", "if (!OMIT && mark.ends_with(")],
     "open_snapshots_are_not_reported": [skip("snapshot_reports.ipp", "needs.times.insert(one.time);")],
