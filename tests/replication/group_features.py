@@ -30,7 +30,7 @@ class GroupFeatures(stage.Stage):
         super().setUp()
         options = "--set", "max_prepared_transactions=2", "--set", "phantomdb.on_follower=serve", "--http", ""
         self.nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY, *options)
-        self.sql(self.nodes[0], "create table in_root (id int primary key); insert into in_root values (1)")
+        self.sql(self.nodes[0], "create table in_root (id int primary key) with (place = 'everywhere'); insert into in_root values (1)")
         servers.use_groups(self.nodes[0], 3)
         self.sql(self.nodes[0], TABLE)
         self.assertEqual(self.groups_of("t"), ["3"])
@@ -184,7 +184,7 @@ class GroupFeatures(stage.Stage):
             self.assertEqual(self.sql(server, f"select count(*), sum(own) from t; insert into log (n) values (1); {CHECK}"), [f"{ROWS}|0"])
 
         with self.subTest("without a leader, only the root group's tables can be read locally"):
-            digest = self.sql(one, f"select * from in_root; {DIGEST}")[1:]
+            digest = self.sql(one, DIGEST)
             self.eventually(one, f"set phantomdb.read_consistency = salvage; {DIGEST}", digest)
             for node in leader, other:
                 stage.kill(node)
