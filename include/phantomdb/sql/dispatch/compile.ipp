@@ -16,6 +16,7 @@
 #include <phantomdb/sql/index/planning.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/stale_reads.hpp>
 #include <phantomdb/sql/system/keys.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 
@@ -246,10 +247,13 @@ double deviation_of(compiled_query const& query, parameter_values parameters) {
 
 std::optional<exec::sql_view> committed_rows(session_context const& session, schema::object_id table) {
     if (session.context().defined.objects.contains({schema::record_kind::table, table})) return std::nullopt;
-    if (session.transaction()) return exec::sql_view(session.transaction()->view().base(), {}, nullptr);
+    bool const may_be_stale = allows_stale_groups(session);  // A sample must then need no leader either.
+    if (session.transaction() && !may_be_stale)
+        return exec::sql_view(session.transaction()->view().base(), {}, nullptr);
     std::optional<exec::sql_view> rows;
     auto const take = [&] { rows = session.shared.shard->view(); };
     if (!session.shared.catalog.is_still(session.committed_catalog().version(), take)) rows.reset();
+    if (rows && may_be_stale) allow_stale_rows(session, *rows);
     return rows;
 }
 

@@ -9,10 +9,13 @@
 
 namespace phantomdb::sql {
 
-inline bool allows_stale_groups(session_core const& session) {
+inline bool allows_stale_groups(session_context const& session) {
     return session.shared.shard->router() != nullptr &&
            (session.settings.active().reads_locally || session.settings.active().max_staleness_ms > 0);
 }
+
+/// Lets a new view that nobody has read avoid the leaders, as far as the settings allow. Requires `allows_stale_groups`.
+void allow_stale_rows(session_context const& session, exec::sql_view const& view);
 
 /// Gives the session the snapshot for a query that writes nothing, unless it returns false. The catalog may be newer
 /// afterwards. Requires `allows_stale_groups`.

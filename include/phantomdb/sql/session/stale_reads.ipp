@@ -21,7 +21,16 @@ bool reads_placed_table(session_core const& session, compiled_query const& query
     });
 }
 
+bool reads_own_replicas(session_context const& session) {
+    return session.settings.active().reads_locally && session.settings.show("phantomdb.read_consistency") == "salvage";
+}
+
 }  // namespace
+
+void allow_stale_rows(session_context const& session, exec::sql_view const& view) {
+    cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(view.base());
+    reads_own_replicas(session) ? snapshot.read_own_replicas() : snapshot.prefer_root_snapshot();
+}
 
 bool take_stale_snapshot(session_core& session, compiled_query const& query) {
     exec::sql_transaction& transaction = *session.transaction();
@@ -30,8 +39,7 @@ bool take_stale_snapshot(session_core& session, compiled_query const& query) {
     cluster::group_snapshot const* const earlier = cluster::group_snapshot::of(transaction.snapshot());
     if (earlier == nullptr) return false;
     cluster::group_node& node = earlier->node();
-    bool const is_local = session.settings.active().reads_locally;
-    bool const salvages = is_local && session.settings.show("phantomdb.read_consistency") == "salvage";
+    bool const salvages = reads_own_replicas(session);
     if (!salvages && (keeps_snapshot || !query.bound.calls.empty()) && node.has_leader(cluster::root_group)) {
         // Routines, and later statements of the transaction, may need other groups.
         session.see_group(true);
@@ -41,8 +49,7 @@ bool take_stale_snapshot(session_core& session, compiled_query const& query) {
 
     session.await_group();
     keeps_snapshot ? session.take_first_snapshot() : session.start_statement();
-    cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(transaction.snapshot());
-    salvages ? snapshot.read_own_replicas() : snapshot.prefer_root_snapshot();
+    allow_stale_rows(session, transaction.untracked_view());
     return true;
 }
 
