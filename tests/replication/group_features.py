@@ -119,6 +119,14 @@ class GroupFeatures(stage.Stage):
                 self.assertEqual(self.sql(other, DIGEST), digest)
             self.assertEqual(self.sql(leader, f"select pg_relation_size('t') > 30 * {ROWS}; {CHECK}"), ["t"])
 
+        with self.subTest("search indexes are packed, and records of the root group commit with the rows"):
+            self.sql(one, "create table docs (id int primary key, tags int[]); create index on docs using gin (tags)")
+            load = "insert into docs select g, array[g % 7, g] from generate_series(1, 500) g"
+            name, blob = self.sql(other, f"begin; select phantom.transaction_id(); select lo_from_bytea(0, 'blob'); {load}; commit")
+            self.assertEqual(self.sql(one, f"select phantom.transaction_status('{name}'), encode(lo_get({blob}), 'escape')"), ["committed|blob"])
+            self.eventually(leader, "select backlog < 256 from phantom.search_indexes", ["t"])
+            self.assertEqual(self.sql(one, f"select count(*) from docs where tags @> '{{0}}'; {CHECK}"), ["71"])
+
         with self.subTest("a wait is shown on the leader of its group"):
             waits = []
             for node in self.nodes:
@@ -178,6 +186,9 @@ class GroupFeatures(stage.Stage):
             [snapshot] = exporter("begin isolation level repeatable read; select pg_export_snapshot()")
             imported = self.sql(other, f"select pg_sleep(0.2); begin isolation level repeatable read; set transaction snapshot '{snapshot}'; {DIGEST}")
             self.assertEqual(imported[1:], exporter(DIGEST))
+            dump = subprocess.run(["pg_dump", "-t", "t", address], capture_output=True, text=True, check=True).stdout
+            self.assertEqual(sum(int(line.split("\t")[2]) for line in dump.splitlines() if line.count("\t") == 3), 0)
+            self.assertEqual(dump.count("\t"), 3 * ROWS)
         self.eventually(subscriber, DIGEST, self.sql(leader, DIGEST))
         for backup in "full", "increment":
             server = self.restored(backup)

@@ -1,0 +1,89 @@
+#!/usr/bin/env python3
+"""Large and prepared transactions in three Raft groups stay whole through kills and moves, and large ones fit in little memory.
+
+It takes a few minutes, so ctest does not run it: python3 tests/replication/group_kills.py build/test
+"""
+
+from __future__ import annotations
+
+import concurrent.futures
+import pathlib
+import random
+import re
+import time
+
+import stage
+from stage import PHANTOMD, psql, servers
+
+ROWS = 30_000
+WHOLE = "select count(*), max(round) - min(round) from t"
+
+
+def peak_megabytes(node: servers.Phantomd) -> int:
+    status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text(encoding="ascii")
+    return int(re.findall(r"VmHWM:\s*(\d+)", status)[0]) // 1024
+
+
+class GroupKills(stage.Stage):
+    def start_groups(self, *settings: str) -> None:
+        options = [word for setting in ("phantomdb.on_follower=serve", *settings) for word in ("--set", setting)]
+        self.nodes = servers.cluster(PHANTOMD, self.folder, *servers.STEADY, *options)
+        servers.use_groups(self.nodes[0], 3)
+
+    def test_a_transaction_is_larger_than_memory(self) -> None:
+        self.start_groups("phantomdb.query_memory=192")
+        load = "insert into t select g, repeat(md5(g::text), 32) from generate_series(1, 400000) g"
+        self.sql(self.nodes[0], f"create table t (id int primary key, pad text); {load}")
+        self.assertEqual(self.sql(self.nodes[1], "select count(*), sum(length(pad)) from t"), ["400000|409600000"])
+        peaks = [peak_megabytes(node) for node in self.nodes]
+        print("peak MB of the nodes:", peaks)
+        self.assertLess(max(peaks), 300)
+
+    def test_kills_leave_no_part_of_a_transaction(self) -> None:
+        self.start_groups("max_prepared_transactions=10")
+        self.sql(self.nodes[0], f"create table t (id int primary key, round int); insert into t select generate_series(1, {ROWS}), 0")
+        chance = random.Random(1)
+        update = "set phantomdb.operator_memory = 64; begin; update t set round = round + 1"
+        endings = "commit", "prepare transaction 'p'; commit prepared 'p'"
+        start = time.monotonic()
+        self.sql(self.nodes[0], f"{update}; commit")
+        seconds = time.monotonic() - start
+        acknowledged = tried = 1
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for tried in range(2, 12):
+                run = pool.submit(psql, chance.choice(self.nodes), f"{update}; {endings[tried % 2]}")
+                time.sleep(chance.uniform(0.3, 1.1) * seconds)
+                stage.crash(chance.choice(self.nodes))
+                acknowledged += run.result().returncode == 0
+                # A prepared transaction may still appear when its outcome is recovered.
+                deadline = time.monotonic() + 100
+                while psql(self.nodes[0], "set lock_timeout = 500; select from t where id < 30 for update").returncode != 0:
+                    self.assertLess(time.monotonic(), deadline)
+                    psql(self.nodes[1], "commit prepared 'p'")
+                self.eventually(self.nodes[2], WHOLE, [f"{ROWS}|0"])
+        self.assertIn(int(self.sql(self.nodes[1], "select min(round) from t")[0]), range(acknowledged, tried + 1))
+        self.assertEqual(self.sql(self.nodes[0], "select * from pg_prepared_xacts; select * from phantomdb_check()"), [])
+
+    def test_shards_move_beside_large_commits_and_index_builds(self) -> None:
+        self.start_groups()
+        rows = ROWS // 5
+        self.sql(self.nodes[0], f"create table t (id int primary key, round int); insert into t select generate_series(1, {rows}), 0")
+        build = "create index concurrently i on t (round); select * from phantomdb_check(); drop index i"
+        rounds = 0
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            for groups in 4, 2:
+                self.sql(self.nodes[0], f"select phantom.set_goal('groups', '{groups}')")
+                deadline = time.monotonic() + 200
+                while self.sql(self.nodes[0], "select count(distinct raft_group) from phantom.shards") != [str(groups)]:
+                    self.assertLess(time.monotonic(), deadline)
+                    building = pool.submit(psql, self.nodes[1], build)
+                    update = psql(self.nodes[2], "set phantomdb.operator_memory = 64; update t set round = round + 1")
+                    rounds += 1
+                    for run in update, building.result():
+                        self.assertEqual((run.stdout, run.stderr), ("", ""))
+                    time.sleep(0.5)  # A hand-over needs a moment without writers.
+        self.assertEqual(self.sql(self.nodes[0], f"{WHOLE}; select min(round) from t; select * from phantomdb_check()"), [f"{rows}|0", str(rounds)])
+
+
+if __name__ == "__main__":
+    stage.main()
