@@ -201,8 +201,8 @@ class GroupFeatures(stage.Stage):
                 stage.kill(node)
             for setting in "read_consistency = local", "max_staleness = '1h'":
                 self.assertEqual(self.sql(one, f"set phantomdb.{setting}; select * from in_root"), ["1"])
-                cursor = "begin; declare c cursor for select * from in_root; fetch c"
-                self.assertEqual(self.sql(one, f"set phantomdb.{setting}; {cursor}"), ["1"])
+                cursor = "begin; declare c cursor for select * from in_root; fetch c; copy in_root to stdout"
+                self.assertEqual(self.sql(one, f"set phantomdb.{setting}; {cursor}"), ["1", "1"])
             self.assertEqual(self.sql(one, f"set phantomdb.read_consistency = salvage; copy ({DIGEST}) to stdout (delimiter '|')"), digest)
             self.assertRegex(psql(one, "set phantomdb.read_consistency = local; set statement_timeout = 300; select count(*) from t").stderr, "57014|57P03")
 

@@ -20,6 +20,7 @@
 #include <phantomdb/sql/dispatch/statement_words.hpp>
 #include <phantomdb/sql/dispatch/utility.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
+#include <phantomdb/sql/session/stale_reads.hpp>
 
 #include <type_traits>
 
@@ -244,7 +245,8 @@ command_class class_of(ast statement) { return entry_of(statement).group; }
 
 std::string run_entry(statement_entry const& entry, statement_call const& call) {
     session_core& session = call.session;
-    if (entry.access != data_access::local)
+    if (entry.access == data_access::reads && allows_stale_groups(session)) see_stale_catalog(session);
+    else if (entry.access != data_access::local)
         session.see_group(session.serves && !session.read_only && entry.access != data_access::reads);
     if (entry.access != data_access::ddl) return entry.handler(call);
     return run_schema_change(session, call.prepared.node(), [&] { return entry.handler(call); });

@@ -216,6 +216,10 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     auto made = std::make_shared<portal>();
     made->statement = query_of_cursor(outer);
     auto query = compile(session, *made->statement);
+    if (allows_stale_groups(session) && session.routines.fixed_view == nullptr) {
+        query->bound.read_only ? see_group_or_replica(session, *query) : session.see_group(true);
+        query = compile(session, *made->statement);
+    }
     while (await_locked_tables(session, *query)) query = compile(session, *made->statement);
     if (!query->changed_tables.empty()) {
         throw error(errc::feature_not_supported, "DECLARE CURSOR must not contain data-modifying statements in WITH");

@@ -23,7 +23,11 @@ bool take_stale_snapshot(session_core& session, compiled_query const& query);
 
 /// Takes the snapshot for a query that writes nothing, in any cluster.
 inline void see_group_or_replica(session_core& session, compiled_query const& query) {
-    if (!allows_stale_groups(session) || !take_stale_snapshot(session, query)) session.see_group();
+    if (!allows_stale_groups(session)) session.see_group();
+    else if (!take_stale_snapshot(session, query)) session.see_group(true);
 }
+
+/// Renews the catalog for a statement whose queries take their own snapshots. Requires `allows_stale_groups`.
+void see_stale_catalog(session_core& session);
 
 }  // namespace phantomdb::sql

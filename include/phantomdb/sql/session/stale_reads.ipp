@@ -32,6 +32,14 @@ void allow_stale_rows(session_context const& session, exec::sql_view const& view
     reads_own_replicas(session) ? snapshot.read_own_replicas() : snapshot.prefer_root_snapshot();
 }
 
+void see_stale_catalog(session_core& session) {
+    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
+    compiled_query const reads_nothing{};
+    if (keeps_snapshot && take_stale_snapshot(session, reads_nothing)) return;
+    session.await_group();
+    if (!keeps_snapshot) session.start_statement();
+}
+
 bool take_stale_snapshot(session_core& session, compiled_query const& query) {
     exec::sql_transaction& transaction = *session.transaction();
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
