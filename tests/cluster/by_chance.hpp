@@ -106,7 +106,8 @@ private:
         for (std::uint64_t client = first; client < first + 4; ++client) {
             auto servers = cluster_.connections();
             for (std::string& server : servers)
-                server += options_.has_shards ? " options='-c phantomdb.on_follower=serve'" : "";
+                server +=
+                    options_.has_shards || options_.groups != 0 ? " options='-c phantomdb.on_follower=serve'" : "";
             std::rotate(servers.begin(), servers.begin() + static_cast<std::ptrdiff_t>(client % servers.size()),
                         servers.end());
             made.emplace_back(client, std::move(servers), more...);
@@ -116,7 +117,7 @@ private:
 
     /// Waits until every Raft group has its replicas again, because the next fault may wipe one of them.
     void await_replicas() {
-        std::string const are_whole = "select bool_and(state = 'ready') from phantom.groups";
+        std::string const are_whole = "select bool_and(state = 'ready') from phantom.groups where raft_group > 0";
         if (!comes_true([&] { return cluster_.on_leader(are_whole).value() == "t"; }, std::chrono::seconds(90)))
             report_.problems.emplace_back("the Raft groups do not get their replicas");
     }

@@ -64,7 +64,9 @@ private:
                 std::make_unique<test::phantomd_server>(folder_ / ("data" + std::to_string(restarts_)), options);
             return;
         }
-        cluster_ = std::make_unique<test::real_cluster>(3, test::steady_leader(options));
+        std::vector<std::string> settings = test::steady_leader(options);
+        settings.insert(settings.end(), {"--set", "phantomdb.on_follower=serve"});
+        cluster_ = std::make_unique<test::real_cluster>(3, settings);
         cluster_->use_groups(groups_);
     }
     void restart() {

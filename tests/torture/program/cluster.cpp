@@ -41,9 +41,10 @@ int break_clusters(int runs, int nodes, int faults, std::uint64_t seed, bool rel
         transactions += report.transactions;
         undecided += !report.judged;
         for (auto const& problem : report.problems) {
-            std::printf("seed %llu: %s\n  again: torture --cluster 1 --nodes %d --faults %d --seed %llu%s%s\n",
+            std::printf("seed %llu: %s\n  again: torture --cluster 1 --nodes %d --faults %d --seed %llu%s%s%s\n",
                         static_cast<unsigned long long>(seed), problem.c_str(), nodes, faults,
-                        static_cast<unsigned long long>(seed), apart ? "" : " --relays", has_shards ? " --shards" : "");
+                        static_cast<unsigned long long>(seed), apart ? "" : " --relays", has_shards ? " --shards" : "",
+                        groups != 0 ? (" --groups " + std::to_string(groups)).c_str() : "");
             std::fflush(stdout);
         }
         failures += !report.problems.empty();
