@@ -35,7 +35,7 @@ public:
     bool next() {
         std::string_view const header = bytes_at(offset_, entry_header_bytes);
         if (header.size() != entry_header_bytes) return false;
-        std::size_t const length = codec::load_fixed<std::uint32_t>(header.data());
+        std::size_t const length = codec::load_fixed<std::uint32_t>(&header.front());
         auto const checksum = codec::load_fixed<std::uint32_t>(header.data() + sizeof(std::uint32_t));
         batch_ = bytes_at(offset_ + entry_header_bytes, length);
         if (batch_.size() != length || entry_checksum(position_.lsn + 1, batch_) != checksum) return false;
