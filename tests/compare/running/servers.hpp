@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <string>
@@ -27,6 +28,7 @@ public:
                    " sslmode=disable gssencmode=disable dbname=" + database;
         };
         pair_.subject = {groups != 0 ? to_cluster : connections_to(phantomd_), true, true};
+        if (groups != 0) pair_.subject.count_waiters = [this] { return count_waiters(); };
         pair_.restart_subject = [this] { restart(); };
         if (with_postgres) {
             pair_.reference = {[](std::string const& database) {
@@ -58,6 +60,13 @@ private:
         };
     }
 
+    std::size_t count_waiters() {
+        std::size_t count = 0;
+        for (auto const& node : observers_)
+            count += node->query("select 1 from pg_locks where not granted").rows.size();
+        return count;
+    }
+
     void start_subject() {
         if (groups_ == 0) {
             phantomd_ =
@@ -68,6 +77,9 @@ private:
         settings.insert(settings.end(), {"--set", "phantomdb.on_follower=serve"});
         cluster_ = std::make_unique<test::real_cluster>(3, settings);
         cluster_->use_groups(groups_);
+        observers_.clear();
+        for (int const node : {1, 2, 3})
+            observers_.push_back(std::make_unique<test::sql_client>(cluster_->connection(node)));
     }
     void restart() {
         last_words_ = cluster_ ? cluster_->log(1) + cluster_->log(2) + cluster_->log(3) : phantomd_->log();
@@ -80,6 +92,7 @@ private:
     int const groups_;
     std::atomic<int> connections_{0};
     std::unique_ptr<test::real_cluster> cluster_;
+    std::vector<std::unique_ptr<test::sql_client>> observers_;
     test::temporary_folder folder_;
     int restarts_ = 0;
     std::string last_words_;

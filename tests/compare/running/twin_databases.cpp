@@ -38,15 +38,27 @@ void send(test::sql_client& client, statement const& what, bool to_phantomd) {
     client.send(text.text, text.parameters);
 }
 
-/// Returns the answer to the statement that `client` has sent, or nothing once its server reports a wait for a lock.
-std::optional<test::sql_result> answer_unless_blocked(test::sql_client& client, test::sql_client& observer,
-                                                      std::chrono::milliseconds limit) {
+/// Returns a function that tells whether the statement that `client` sends next waits for a lock.
+std::function<bool()> wait_detector(test::sql_client& client, test::sql_client& observer, server const& at) {
+    if (at.count_waiters) {
+        return [&at, least = at.count_waiters()]() mutable {
+            std::size_t const now = at.count_waiters();
+            least = std::min(least, now);
+            return now > least;
+        };
+    }
     std::string const is_blocked =
         "select 1 where cardinality(pg_blocking_pids(" + std::to_string(PQbackendPID(client.handle())) + ")) > 0";
+    return [&observer, is_blocked] { return !observer.query(is_blocked).rows.empty(); };
+}
+
+/// Returns the answer to the statement that `client` has sent, or nothing once its server reports a wait for a lock.
+std::optional<test::sql_result> answer_unless_blocked(test::sql_client& client, std::function<bool()> const& is_blocked,
+                                                      std::chrono::milliseconds limit) {
     auto const deadline = std::chrono::steady_clock::now() + limit;
     while (std::chrono::steady_clock::now() < deadline) {
         if (auto answer = client.receive(1ms)) return answer;
-        if (!observer.query(is_blocked).rows.empty()) return std::nullopt;
+        if (is_blocked()) return std::nullopt;
     }
     return no_answer();
 }
@@ -145,10 +157,12 @@ answers twin_databases::compared(statement const& what, session& in) {
 
 answers twin_databases::sent(statement const& what, session& in) {
     session& observer = session_numbered(observer_session);
+    auto const reference_waits = wait_detector(*in.reference, *observer.reference, servers_.reference);
+    auto const subject_waits = wait_detector(*in.subject, *observer.subject, servers_.subject);
     send(*in.reference, what, false);
     send(*in.subject, what, true);
-    in.expected = answer_unless_blocked(*in.reference, *observer.reference, patience_);
-    in.actual = answer_unless_blocked(*in.subject, *observer.subject, patience_);
+    in.expected = answer_unless_blocked(*in.reference, reference_waits, patience_);
+    in.actual = answer_unless_blocked(*in.subject, subject_waits, patience_);
     // A lock that only background work holds is released soon.
     if (in.expected && !in.actual) in.actual = in.subject->receive(patience_ / 3);
     answers made;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
@@ -19,6 +20,8 @@ struct server {
     std::function<std::string(std::string const& database)> connection;
     bool is_phantomd = true;
     bool has_indexes = true;  ///< if not, indexes that only make things faster are not created there
+    /// Counts the sessions that wait for a lock. A cluster needs it, because a node shows only its own lock tables.
+    std::function<std::size_t()> count_waiters{};
 };
 
 struct server_pair {
