@@ -130,8 +130,8 @@ export function Cluster() {
     return (
       <Command
         title="This server is not part of a cluster"
-        text="A cluster of three nodes replicates the data and survives the failure of one node. Start each node like this, with an empty directory, then load a dump of this database."
-        command="phantomd --data DIRECTORY --listen HOST1:5432 --node-id 1 --peers 1=HOST1:7000,2=HOST2:7000,3=HOST3:7000"
+        text="A cluster of three nodes replicates the data and survives the failure of one node. Run this to make the server its first node, and then start two more nodes with --join."
+        command="select phantom.start_cluster('HOST:7000');"
       />
     );
   }
