@@ -81,7 +81,8 @@ class Rebalancing(Stage):
             low = random.randrange(1, ACCOUNTS)
             high, number = min(low + random.randint(1, reach), ACCOUNTS), random.getrandbits(62)
             change = "update accounts set balance = balance + {} where id = {}"
-            errors = client(f"""begin; {change.format(-5, low)}; {change.format(5, high)};
+            # If BEGIN failed, each of the other statements would commit by itself.
+            errors = client("begin") or client(f"""{change.format(-5, low)}; {change.format(5, high)};
                 insert into entries values ({low}, {number}, -5), ({high}, {number}, 5); commit""")
             if random.random() < 0.02:
                 sums = client(SUMS)

@@ -131,7 +131,8 @@ void move_copier::erase_copies(key_transfer const& transfer) const {
 }
 
 void move_copier::take_changes(group_id source, source_state& state, move_request_kind kind) {
-    auto changes = ask_leader<std::optional<watched_changes>>(node_, source, {kind, state.watch, ++state.round});
+    auto changes = ask_leader<std::optional<watched_changes>>(node_, source, {kind, state.watch, state.round + 1});
+    ++state.round;  // After a failure, the next call asks for the same round, whose reply may have been lost.
     if (!changes) throw move_conflict("Raft group " + std::to_string(source) + " has changed its leader meanwhile.");
     for (key_range& range : changes->ranges) {
         auto const whole = std::ranges::upper_bound(state.transfers, range.first, {}, &key_transfer::to);
