@@ -13,7 +13,8 @@ void change_watch::watch::add_key(std::string_view key) {
     constexpr std::size_t most_bytes = std::size_t{8} << 20, entry_bytes = 64;
     auto const range = std::ranges::upper_bound(ranges, key, std::less<>(), &key_range::second);
     if (range == ranges.end() || key < range->first || !keys.emplace(key).second) return;
-    if ((bytes += key.size() + entry_bytes) <= most_bytes) return;
+    bytes += key.size() + entry_bytes;
+    if (bytes <= most_bytes) return;
     for (std::string const& one : std::exchange(keys, {})) add_span(one, one + '\0');
     bytes = 0;
 }

@@ -158,7 +158,8 @@ void move_copier::copy_changed_keys(group_id source, source_state& state) {
         for (std::size_t i = 0, bytes = 0; i < request.keys.size(); ++i) {
             storage::write_batch& batch = by_target[after_.group_of(request.keys[i])];
             result.rows[i].is_present ? batch.put(request.keys[i], result.rows[i].value) : batch.erase(request.keys[i]);
-            if ((bytes += result.rows[i].value.size()) < limits_.page_bytes) continue;
+            bytes += result.rows[i].value.size();
+            if (bytes < limits_.page_bytes) continue;
             write(std::exchange(by_target, {}));
             bytes = 0;
         }

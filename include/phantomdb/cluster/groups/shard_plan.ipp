@@ -69,7 +69,8 @@ rebalance_plan shard_planner::plan() const {
          {&shard_planner::place_table, &shard_planner::split_regions, &shard_planner::spread_hashes,
           &shard_planner::empty_groups, &shard_planner::split_large_shard, &shard_planner::balance_load,
           &shard_planner::balance_bytes, &shard_planner::merge_shards}) {
-        if ((plan.step = (this->*rule)())) break;
+        plan.step = (this->*rule)();
+        if (plan.step) break;
     }
     return plan;
 }
