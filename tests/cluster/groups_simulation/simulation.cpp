@@ -321,7 +321,7 @@ run_result run_seed(scheduler& tasks, event_counts& counts, std::string const& f
     }
     result.digest = sim::mix(context.random(), tasks.events());
     if (current->shut_down()) return result;
-    static_cast<void>(current.release());  // Its tasks still use it.
+    [[maybe_unused]] simulation const* const leaked = current.release();  // Its tasks still use it.
     throw violation(result.violation.value_or("a task does not end when its node stops"));
 }
 

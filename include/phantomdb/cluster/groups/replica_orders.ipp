@@ -138,6 +138,8 @@ lock_result group_replica::take_locks(group_caller const& caller, lock_order con
     mvcc::lock_owner& owner = *caller.owner;
     if (may_wait) table.identify(owner, order.identity);
     auto const acquire = [&](std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait) {
+        // Nothing would end a wait that begins after this node has been deposed.
+        if (shard().epoch() != caller.epoch) throw mvcc::lock_table::leadership_lost();
         return table.acquire(owner, key, mode, may_wait ? wait : mvcc::lock_wait::skip,
                              std::chrono::milliseconds(order.timeout_ms), caller.cancel);
     };
@@ -203,7 +205,8 @@ order_status group_replica::check_locked(lock_order const& order, lock_result& r
     }
     for (std::size_t bytes = 0; mvcc::lock_request const& request : granted) {
         auto const row = newest.get(request.key);
-        if (row && (bytes += row->value.size()) > node_.limits().pages.page_bytes) break;
+        if (row) bytes += row->value.size();
+        if (bytes > node_.limits().pages.page_bytes) break;
         result.rows.push_back(row ? found_row{true, std::string(row->value), row->lsn} : found_row{});
     }
     return order_status::done;

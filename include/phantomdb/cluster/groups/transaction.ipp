@@ -222,7 +222,11 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
     for (std::optional<std::chrono::milliseconds> until;; await_move(until)) {
         auto const map = node_.map();
         group_id const group = map->group_of(key);
-        if (holds_in(owner, group, key, mode)) return true;
+        if (holds_in(owner, group, key, mode)) {
+            // The value that came with a lost lock may be outdated, and the statement would then restart forever.
+            if (group != root_group) parts_.at(group)->require_locks();
+            return true;
+        }
         lock_order order;
         order.tables = deferred_tables_;
         order.wait = wait;

@@ -79,8 +79,7 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
             keep_trying();
             std::lock_guard const hold(mutex_);
             unfinished_.erase(id.number);
-        } catch (
-            std::exception const&) {  // NOLINT(bugprone-empty-catch): The node stops, and the participants recover.
+        } catch (std::exception const&) {  // NOLINT(bugprone-empty-catch): The participants recover.
         }
         std::lock_guard const hold(progress->mutex);
         progress->is_over = true;
