@@ -246,6 +246,17 @@ TEST_CASE("Raft groups meet the goals of regions") {
     CHECK(picture.groups.size() == 4);
 }
 
+TEST_CASE("a failed replica is not replaced while it has the only copy") {
+    planned_cluster cluster({"", "", ""});
+    cluster.picture.wanted_groups = 3;
+    cluster.picture.goals.copies = 1;
+    cluster.settle();
+    group_records const before = cluster.picture.groups;
+    REQUIRE(before.at(1).voters.size() == 1);
+    cluster.picture.facts.at(1).lost = before.at(1).voters;  // Its node still announces that it leads.
+    CHECK(plan_groups(cluster.picture).at(1).replicas == before.at(1).replicas);
+}
+
 TEST_CASE("Raft groups keep replicas that nothing can replace, or that a user has placed") {
     planned_cluster cluster({"", "", ""});
     cluster.picture.wanted_groups = 4;

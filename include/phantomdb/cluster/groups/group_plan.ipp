@@ -243,6 +243,11 @@ private:
         std::erase_if(replaced, [&](node_id id) {
             return !record.replicas.contains(id) || !takes_replicas(record.replicas.at(id));
         });
+        // A replaced replica is deleted. Without a majority of others, its files may be the only copy of some commits.
+        auto const is_intact = [&](node_id id) { return !facts_of(group).lost.contains(id); };
+        if (!record.voters.empty() && record.replicas.size() == record.voters.size() &&
+            2 * static_cast<std::size_t>(std::ranges::count_if(record.voters, is_intact)) <= record.voters.size())
+            replaced.clear();
         set_voting_nodes(record, hosts_.at(group), replaced);
         if (is_new(group)) record.founders = record.voters;
     }

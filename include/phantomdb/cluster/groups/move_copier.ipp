@@ -114,7 +114,8 @@ void move_copier::write(batches const& by_target) {
 }
 
 void move_copier::erase_copies(key_transfer const& transfer) const {
-    bool const has_one_owner = change_.base->groups_in(transfer.from, transfer.to).size() == 1;
+    // A staged commit reports its ranges in every group, so a target may own the whole range.
+    bool const has_one_owner = change_.base->groups_in(transfer.from, transfer.to) == std::set{transfer.source};
     for (group_id const target : transfer.targets) {
         key_range const range(transfer.from, transfer.to);
         if (!has_one_owner) {

@@ -7,6 +7,7 @@
 #include <phantomdb/codec/archive.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <condition_variable>
 #include <exception>
 
@@ -92,13 +93,15 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
 two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants) {
     std::string const request = codec::pack(record_request{id, participants, true});
     std::vector<commit_record> records(participants.size());
+    std::atomic<bool> lacks_group = false;
     node_.in_parallel(participants.size(), [&](std::size_t i) {
         try {
-            // The rows of a lost group were given up, and with them its part of this commit.
-            if (was_removed(node_.root().shard().stored(), participants[i])) records[i].state = commit_state::aborted;
-            else
-                records[i] =
-                    codec::unpack<commit_record>(node_.ask(participants[i], group_request_kind::record, request));
+            if (was_removed(node_.root().shard().stored(), participants[i])) {
+                lacks_group = true;
+                records[i].state = commit_state::prepared;
+                return;
+            }
+            records[i] = codec::unpack<commit_record>(node_.ask(participants[i], group_request_kind::record, request));
         } catch (std::exception const&) {
             records[i].state = commit_state::absent;
         }
@@ -108,6 +111,8 @@ two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::ve
     if (with(commit_state::aborted) != records.end()) return std::nullopt;
     if (auto const silent = with(commit_state::absent); silent != records.end())
         throw group_node::no_leader(participants[static_cast<std::size_t>(silent - records.begin())]);
+    // No group that is left has the outcome. The rows of a lost group were given up, and with them this commit.
+    if (lacks_group) return std::nullopt;
     return std::ranges::max(records, {}, &commit_record::time).time;
 }
 

@@ -43,7 +43,7 @@ private:
     std::vector<cluster::node_picture> picture_nodes(cluster::group_picture const& root,
                                                      std::set<raft::node_id> const& leaving);
     void add_demand(cluster::groups_picture& picture, cluster::group_map const& map, group_wishes const& wishes);
-    void add_facts(cluster::groups_picture& picture, cluster::group_map const& map);
+    void add_facts(cluster::groups_picture& picture, cluster::group_map const& map, cluster::group_picture const& root);
     bool is_unused(cluster::group_id group);
     bool may_start_groups(cluster::group_picture const& root) const;
     void commit(cluster::group_records const& before, cluster::group_records const& after);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/frame.hpp>
+#include <phantomdb/cluster/groups/group_health.hpp>
 #include <phantomdb/cluster/groups/group_transport.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
@@ -25,6 +26,21 @@ std::set<cluster::group_id> ready_among(cluster::group_records const& records) {
         if (record.is_ready) ready.insert(group);
     }
     return ready;
+}
+
+/// Returns whether another participant of a commit may still ask `group` for its outcome.
+bool keeps_commit_records(cluster::group_node& node, cluster::group_id group) {
+    std::string const prefix = cluster::group_key(cluster::group_key_kind::commit_record);
+    cluster::read_request request;
+    request.range.emplace(prefix, codec::prefix_end(prefix));
+    request.page_bytes = 1;
+    try {
+        auto result = codec::unpack<cluster::read_result>(node.ask(
+            group, cluster::group_request_kind::read, codec::pack(request), nullptr, node.limits().report_interval));
+        return !cluster::fetched_page(*request.range, std::move(result.page), false).rows.empty();
+    } catch (error const&) {
+        return true;
+    }
 }
 
 }  // namespace
@@ -53,7 +69,7 @@ bool group_steward::round(cluster::group_picture const& root) {
     picture.last_group =
         static_cast<cluster::group_id>(cluster::stored_number(shared_.shard->stored(), cluster::last_group_key()));
     picture.may_change_ready = clock::now() >= may_change_ready_at_;
-    add_facts(picture, *map);
+    add_facts(picture, *map, root);
 
     cluster::group_records const planned = picture == at_rest_ ? map->groups() : cluster::plan_groups(picture);
     bool const has_changes = planned != map->groups();
@@ -126,7 +142,8 @@ void group_steward::add_demand(cluster::groups_picture& picture, cluster::group_
                   [&](std::string const& region) { return region.empty() || !present.contains(region); });
 }
 
-void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_map const& map) {
+void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_map const& map,
+                              cluster::group_picture const& root) {
     constexpr std::chrono::milliseconds busy_interval{100}, idle_interval{1000};
     if (map.groups().empty()) return;
     if (reported_for_ != map.groups() || clock::now() > reported_at_ + (is_changing_ ? busy_interval : idle_interval)) {
@@ -135,13 +152,18 @@ void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_m
         reported_at_ = clock::now();
     }
     picture.facts = group_survey::facts_of(shared_.replicated->groups(), map, reports_);
-    std::set<cluster::group_id> empty;
-    for (auto const& [group, record] : map.groups()) {
-        if (record.is_surplus) empty.insert(group);
-    }
+    cluster::group_records empty = map.groups();
     for (cluster::group_shard const& shard : map.shards()) empty.erase(shard.group);
-    std::erase_if(emptied_, [&](auto const& entry) { return !empty.contains(entry.first); });
-    for (cluster::group_id const group : empty) picture.facts[group].is_unused = is_unused(group);
+    std::erase_if(emptied_,
+                  [&](auto const& entry) { return !empty.contains(entry.first) || !empty.at(entry.first).is_surplus; });
+    for (auto const& [group, record] : empty) {
+        cluster::group_facts& facts = picture.facts[group];
+        bool const is_lost = cluster::health_of(root, record, facts) == cluster::group_health::lost;
+        if (is_lost) picture.groups.at(group).is_surplus = true;  // It would make all DDL fail.
+        if (!record.is_surplus || !is_unused(group)) continue;
+        facts.is_unused = is_lost || !record.is_ready ||
+                          (facts.has_leader && !keeps_commit_records(shared_.replicated->groups(), group));
+    }
 }
 
 /// The group is empty. The delay lets the statements finish that had chosen it for their table locks.
