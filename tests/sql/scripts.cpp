@@ -204,8 +204,8 @@ void run_on_cluster(private_postgres& oracle, int groups) {
     for (auto const& file : chosen_scripts()) {
         std::string const text = read_file(file), script = file.stem().string();
         std::string const name = script + (groups != 0 ? "_groups" : "_cluster");
-        bool const is_about_leaders_work =
-            text.find("-- waits") != text.npos || script == "sequences" || script == "temporary_objects";
+        bool const is_about_leaders_work = text.find("-- waits") != text.npos || script == "sequences" ||
+                                           script == "temporary_objects" || script == "advisory_locks";
         if (!is_about_leaders_work && std::getenv("PHANTOMDB_SCRIPTS") == nullptr) continue;
         if (script == "activity_and_locks") continue;  // each node shows its own sessions
         INFO(script);
@@ -214,8 +214,7 @@ void run_on_cluster(private_postgres& oracle, int groups) {
         REQUIRE(theirs.query("create database " + name).ok());
         std::vector<std::string> connections;
         for (int const after : {0, 1, 2}) {  // the leader last
-            // A follower refuses an advisory lock on a key that the session holds in another way (55P03).
-            int const node = script == "advisory_locks" ? leader : (leader + after) % 3 + 1;
+            int const node = (leader + after) % 3 + 1;
             connections.push_back(nodes.connection(node) + " options='-c phantomdb.on_follower=serve' dbname=" + name);
         }
         stage here(connections, observers), there(oracle.connection(name), theirs);

@@ -64,6 +64,7 @@ enum class call_kind : std::uint8_t {
     lock_in_group,     ///< `lock_order`; `lock_result`
     commit_in_group,   ///< `commit_order`; `commit_result`
     prepare_in_group,  ///< `commit_order`; `commit_result`. It may be carried out twice.
+    share_lock,        ///< `mvcc::lock_request`, which is granted whoever holds the key
     // These go between any two nodes, and `owner` is a Raft group other than the root.
     about_group,  ///< The body is a `call_message` for that group.
     leads_group,  ///< The sender leads the group in term `epoch`.

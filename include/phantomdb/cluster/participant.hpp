@@ -285,6 +285,11 @@ private:
         switch (m.kind) {
             case call_kind::open: return {};
             case call_kind::lock: return codec::pack(lock(one, codec::unpack<lock_call>(body)));
+            case call_kind::share_lock: {
+                auto const [key, mode] = codec::unpack<mvcc::lock_request>(body);
+                shard_.locks().impose(*one.owner, key, mode);
+                return {};
+            }
             case call_kind::release:
                 shard_.locks().release_since(*one.owner, codec::unpack<std::uint64_t>(body));
                 return {};

@@ -42,6 +42,18 @@ public:
     void lock_free_ones(std::span<mvcc::lock_request const> wanted) override {
         if (!wanted.empty()) take({{wanted.begin(), wanted.end()}, mvcc::lock_wait::skip, 0}, nullptr);
     }
+    void share_lock(std::string_view key, mvcc::lock_mode mode, std::uint64_t epoch) override {
+        if (holds(key, mode)) return;
+        if (open() != epoch) throw coordinator::lost_error();
+        try {
+            call(call_kind::share_lock, codec::pack(mvcc::lock_request{std::string(key), mode}), options());
+            if (!held_) held_ = std::make_unique<held_locks>(spill);
+            held_->table.acquire(held_->owner, key, mode, mvcc::lock_wait::skip);
+        } catch (...) {  // The two tables may differ now.
+            calls_.give_up(line_);
+            throw;
+        }
+    }
     bool holds(std::string_view key, mvcc::lock_mode mode) const override {
         return held_ && held_->table.holds(held_->owner, key, mode);
     }

@@ -75,6 +75,8 @@ public:
     /// Takes these locks in one call, in their order, up to the first that it would have to wait for. So it never changes the order
     /// in which a transaction gets its locks.
     virtual void lock_free_ones(std::span<lock_request const> wanted) = 0;
+    /// Takes a lock at once, beside its holder, which is of the same session and has its lock in `epoch`.
+    virtual void share_lock(std::string_view key, lock_mode mode, std::uint64_t epoch) = 0;
     virtual bool holds(std::string_view key, lock_mode mode) const = 0;
     /// As `lock_owner::locks` and `lock_table::release_since`.
     virtual std::size_t locks() const = 0;

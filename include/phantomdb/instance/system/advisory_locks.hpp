@@ -24,6 +24,8 @@ public:
     virtual std::uint64_t new_lock_owner() const = 0;
     /// Returns null unless the lock must be held at the leader of a cluster.
     virtual std::unique_ptr<mvcc::leader_link> new_link(std::uint64_t /*owner*/) const { return nullptr; }
+    /// Returns false if the leader is of a release that lacks `leader_link::share_lock`.
+    virtual bool can_share_through_link() const { return true; }
     virtual void warn(std::string const& /*message*/) const {}
 
 protected:
@@ -66,6 +68,7 @@ private:
     };
 
     session_lock* find(std::string const& key, mvcc::lock_mode mode) const;
+    session_lock* find_any(std::string const& key) const;
     bool lock_for_session(request const& wanted, surroundings const& with);
     bool lock_for_transaction(request const& wanted, surroundings const& with);
     bool unlock(request const& wanted, surroundings const& with);

@@ -31,6 +31,11 @@ advisory_locks::session_lock* advisory_locks::find(std::string const& key, mvcc:
     return entry == held_.end() ? nullptr : entry->second.get();
 }
 
+advisory_locks::session_lock* advisory_locks::find_any(std::string const& key) const {
+    session_lock* const exclusive = find(key, exclusive_advisory);
+    return exclusive != nullptr ? exclusive : find(key, shared_advisory);
+}
+
 /// The session already holds the key in some way. Calls `grant` once it holds it in the wanted mode or a stronger one.
 template <class Grant>
 bool advisory_locks::lock_beside_own(request const& wanted, surroundings const& with, Grant const& grant) {
@@ -38,7 +43,14 @@ bool advisory_locks::lock_beside_own(request const& wanted, surroundings const& 
         with.transaction.holds(wanted.key, exclusive_advisory)) {
         grant();
     } else if (session_lock* const own = find(wanted.key, shared_advisory)) {
-        if (own->link || with.transaction.holds(wanted.key, shared_advisory)) refuse_own_advisory_lock();
+        if (with.transaction.holds(wanted.key, shared_advisory)) refuse_own_advisory_lock();
+        if (own->link) {
+            std::size_t const mark = own->link->locks();
+            if (!own->link->lock(wanted.key, wanted.mode, wanted.wait, with.timeout, with.cancel)) return false;
+            grant();
+            own->link->release_since(mark);
+            return true;
+        }
         std::size_t const mark = own->owner.locks();
         if (!own->table.acquire(own->owner, wanted.key, wanted.mode, wanted.wait, with.timeout, with.cancel))
             return false;
@@ -58,13 +70,15 @@ bool advisory_locks::lock_for_session(request const& wanted, surroundings const&
         ++same->count;
         return true;
     }
-    bool const has_key = find(wanted.key, shared_advisory) != nullptr ||
-                         find(wanted.key, exclusive_advisory) != nullptr ||
-                         with.transaction.holds(wanted.key, shared_advisory);
+    session_lock const* const own = find_any(wanted.key);
+    bool const has_key = own != nullptr || with.transaction.holds(wanted.key, shared_advisory);
     auto lock = std::make_unique<session_lock>(with.caller);
     bool is_granted = false;
-    if (lock->link) {
-        if (has_key) refuse_own_advisory_lock();
+    if (lock->link && has_key) {
+        if ((own != nullptr && !own->link) || !with.caller.can_share_through_link()) refuse_own_advisory_lock();
+        std::uint64_t const epoch = own != nullptr ? own->link->open() : with.transaction.leader_epoch();
+        is_granted = lock_beside_own(wanted, with, [&] { lock->link->share_lock(wanted.key, wanted.mode, epoch); });
+    } else if (lock->link) {
         is_granted = lock->link->lock(wanted.key, wanted.mode, wanted.wait, with.timeout, with.cancel);
     } else if (has_key) {
         is_granted = lock_beside_own(wanted, with, [&] { lock->table.impose(lock->owner, wanted.key, wanted.mode); });
@@ -76,10 +90,12 @@ bool advisory_locks::lock_for_session(request const& wanted, surroundings const&
 }
 
 bool advisory_locks::lock_for_transaction(request const& wanted, surroundings const& with) {
-    session_lock const* own = find(wanted.key, exclusive_advisory);
-    if (own == nullptr) own = find(wanted.key, shared_advisory);
+    session_lock const* const own = find_any(wanted.key);
     if (own == nullptr) return with.transaction.lock(wanted.key, wanted.mode, wanted.wait);
-    if (with.transaction.choose_leader() != nullptr) refuse_own_advisory_lock();
+    if (mvcc::leader_link* const link = with.transaction.choose_leader()) {
+        if (!own->link || !with.caller.can_share_through_link()) refuse_own_advisory_lock();
+        return lock_beside_own(wanted, with, [&] { link->share_lock(wanted.key, wanted.mode, own->link->open()); });
+    }
     if (own->link) own->link->require_locks();
     return lock_beside_own(wanted, with, [&] { with.transaction.share_lock(wanted.key, wanted.mode); });
 }

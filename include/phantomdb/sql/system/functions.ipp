@@ -329,6 +329,9 @@ private:
         link->watch(session_.advisory_loss, owner);
         return link;
     }
+    bool can_share_through_link() const override {
+        return session_.shared.replica->takes_writes() || session_.shared.replica->leader_takes_group_calls();
+    }
     void warn(std::string const& message) const override { session_.note(severity::warning, errc::warning, message); }
 
     session_core& session_;
