@@ -4,6 +4,8 @@ import concurrent.futures
 import itertools
 import random
 import signal
+import socket
+import struct
 import time
 
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
@@ -80,6 +82,50 @@ class AnyNode(Stage):
         self.hand_over(self.one)
         self.assertEqual(waiter.receive() + writer("insert into t default values") + holder("commit"), ["40001"] * 3)
         self.assertEqual(waiter("delete from t returning id"), ["1"])
+
+    def test_a_cascade_on_a_follower_locks_the_child_and_fires_its_triggers(self):
+        self.sql(self.leader, """create table parent (id int primary key); create table seen (n serial primary key);
+            create table child (id int primary key, parent int references parent on delete cascade);
+            insert into parent values (1), (2); insert into child values (1, 1), (2, 2)""")
+        holder, writer = self.client(self.leader), self.client(self.one)
+        self.assertEqual(writer("select count(*) from child"), ["2"])
+        holder("begin; lock table child in exclusive mode")
+        writer.send("delete from parent where id = 1")
+        self.await_waiters(1)
+        holder("""commit; create function note() returns trigger language plpgsql as 'begin insert into seen default values; return null; end';
+            create trigger note before delete on child execute function note()""")
+        self.assertEqual(writer.receive(), [])
+        writer("delete from seen")
+        self.assertEqual(writer("delete from parent where id = 2; select count(*) from child; select count(*) from seen"), ["0", "1"])
+
+    def test_a_batch_after_an_empty_statement_is_atomic(self):
+        self.sql(self.leader, "create table t (id int primary key)")
+
+        def message(kind, body=b""):
+            return kind + struct.pack("!i", len(body) + 4) + body
+
+        def batch(*statements):
+            """Returns the kinds of the replies."""
+            rest = message(b"B", bytes(8)) + message(b"E", bytes(5))
+            link.sendall(b"".join(message(b"P", b"\0" + text + bytes(3)) + rest for text in statements) + message(b"S"))
+            return replies()
+
+        def replies():
+            kinds = b""
+            while not kinds.endswith(b"Z"):
+                kind, size = struct.unpack("!ci", incoming.read(5))
+                incoming.read(size - 4)
+                kinds += kind
+            return kinds
+
+        self.assertEqual(self.sql(self.one, "table t"), [])
+        link = self.enterContext(socket.create_connection(("127.0.0.1", self.one.port)))
+        incoming = self.enterContext(link.makefile("rb"))
+        link.sendall(message(b"", struct.pack("!i", 3 << 16) + b"user\0postgres\0\0"))
+        replies()
+        self.assertEqual(batch(b""), b"12IZ")
+        self.assertEqual(batch(b"insert into t values (1)", b"insert into t values (1)"), b"12C12EZ")
+        self.assertEqual(self.sql(self.one, "table t"), [])
 
     def test_numbers_rise_over_all_nodes_without_gaps(self):
         self.sql(self.one, "create table t (id serial primary key, v int); create table log (v int); insert into t (v) values (0)")

@@ -77,6 +77,8 @@ class Growing(Stage):
             select phantom.define_saga('s', '[{"name": "a", "do": "update t set n = n + 10 where id = 1"}]')""")
         writer, stale, listener = (self.enterContext(Client(server)) for _ in range(3))
         listener("listen news; create temp table mine as select 7 as a; select pg_advisory_lock(9)")
+        forgotten = self.enterContext(Client(server))
+        forgotten("select pg_advisory_lock(10)")
         before = writer("begin; update t set n = 1 where id = 1; insert into t (n) values (0); notify news, 'old'; select txid_current()")
         stale("begin isolation level serializable; select n from t where id = 2; update t set n = 3 where id = 3")
         self.sql(server, "update t set n = 2 where id = 2; select phantom.start_saga('s', '{}', 'k')")
@@ -99,6 +101,7 @@ class Growing(Stage):
         self.eventually(server, VOTERS, ["3"])
         while psql(third, "select pg_is_in_recovery()").stdout != "f\n":
             psql(server, "select phantom.transfer_leadership(3)")
+        self.assertRaisesRegex(ConnectionError, "57P01", forgotten, "select 1; select 2")
         self.sql(second, "commit prepared 'early'; create temp table other (a int); notify news, 'new'")
         self.assertRegex(" ".join(listener("select a from mine; insert into l values (51); select")), '7.*"new"|"new".*7')
         kill(server)
@@ -191,6 +194,7 @@ class Growing(Stage):
     def test_empty_founders_join_the_node_that_has_data(self) -> None:
         server, peers = self.server(), servers.peers()
         kill(server)
+        shutil.copytree(server.folder / "data", self.folder / "copy")
         others = [self.node(number, "--peers", peers) for number in (2, 3)]
         others[0].wait(lambda: "not reached yet: 1" in others[0].log())
         server.command += ["--node-id", "1", "--peers", peers]
@@ -200,6 +204,15 @@ class Growing(Stage):
             self.eventually(node, VOTERS, ["3"])
         kill(server)
         self.assertEqual(self.sql(others[0], f"insert into l values (51); {COUNTS}", user="postgres"), ["100", "51"])
+
+        with self.subTest("another database in the place of node 1 does not become a second cluster"):
+            shutil.rmtree(server.folder / "data")
+            shutil.copytree(self.folder / "copy", server.folder / "data")
+            (server.folder / "data" / "log" / "server.txt").write_text("mine")
+            server.launch()
+            self.assertNotEqual(server.process.wait(60), 0)
+            self.assertIn("knows this node with other data", server.log())
+            self.assertEqual([file.name for file in (server.folder / "data" / "log").iterdir()], ["server.txt"])
 
     def test_a_backup_with_shards_restores_to_a_cluster(self) -> None:
         old, backup, peers = servers.cluster(PHANTOMD, self.folder, "--http", "", *servers.STEADY), self.folder / "backup", servers.peers()

@@ -4,7 +4,7 @@
 /// 2. `raft.part/` is written. It begins behind that checkpoint, with this node as the only voter.
 /// 3. `phantomdb.node` is renamed into place. Until then the directory is a single server's, which ignores that log.
 /// 4. `raft.part/` is renamed to `raft/`. A single server would refuse a directory with that folder.
-/// 5. `log/` is removed.
+/// 5. The WAL in `log/` is removed.
 ///
 /// After a crash, the next program that opens the node performs steps 4 and 5.
 #pragma once
@@ -16,9 +16,12 @@
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/storage/any_log.hpp>
+#include <phantomdb/storage/log_segment.hpp>
 
+#include <filesystem>
 #include <memory>
 #include <string>
+#include <system_error>
 
 namespace phantomdb::cluster {
 
@@ -88,7 +91,17 @@ inline void finish_first_node(std::string const& directory) {
     env::native environment;
     if (!is_node(environment, directory)) return;
     publish_first_log(directory);
-    env::remove_tree(env::join(directory, "log"));
+    // An operator may keep other files in a folder of that name.
+    std::filesystem::path const log = env::join(directory, "log");
+    std::error_code ignored;
+    for (auto const& entry : std::filesystem::directory_iterator(log, ignored)) {
+        std::string const name = entry.path().filename().string();
+        if (storage::detail::is_numbered(name, storage::detail::segment_prefix) ||
+            storage::detail::is_numbered(name, storage::detail::spare_prefix))
+            std::filesystem::remove(entry.path(), ignored);
+    }
+    if (!std::filesystem::is_symlink(log, ignored))
+        std::filesystem::remove(log, ignored);  // It fails unless it is empty.
 }
 
 }  // namespace phantomdb::cluster

@@ -75,6 +75,7 @@ struct replica::state : std::enable_shared_from_this<replica::state> {
     // These need the lock, and a replica that has started.
     member_type& member() { return *member_; }
     member_type::core_type& core() { return member_->core(); }
+    void fail(std::exception const& why);
     bool has_failed() const { return !failed_.empty(); }
     bool is_changing_members() const;
     /// Returns whether the core took the change.
@@ -134,7 +135,6 @@ private:
     void compact(std::unique_lock<std::mutex>& hold);
     void make_image_if_needed();
     void tell_role(raft::soft_state now);
-    void fail(std::exception const& why);
 
     mutable env::posix environment_;
     image_place<env::posix> place_;

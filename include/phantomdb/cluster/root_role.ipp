@@ -171,6 +171,14 @@ std::string root_role::judge_greeting(hello const& said) {
     std::lock_guard const hold(replica_->mutex());
     if (said.known_data != 0 && said.known_data != self_.data) {
         notice_loss();
+        // It has founded a cluster by itself, in the place of a member of one that still runs.
+        if (replica_->has_started() && !is_forgetful_ && !replica_->has_failed() &&
+            replica_->core().members().everyone() == raft::node_set{self_.node}) {
+            replica_->fail(error(errc::object_not_in_prerequisite_state,
+                                 "node " + std::to_string(number_of(said.from)) +
+                                     " belongs to a cluster that knows this node with other data: start this node "
+                                     "with an empty directory, or stop that cluster"));
+        }
         return "this node has lost what it had stored";
     }
     bool const founds = said.joins && said.from == number_of(said.from);

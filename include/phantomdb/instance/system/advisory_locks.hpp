@@ -24,6 +24,8 @@ public:
     virtual std::uint64_t new_lock_owner() const = 0;
     /// Returns null unless the lock must be held at the leader of a cluster.
     virtual std::unique_ptr<mvcc::leader_link> new_link(std::uint64_t /*owner*/) const { return nullptr; }
+    /// Returns the epoch of `lock_table()`, if that can change.
+    virtual std::uint64_t lock_epoch() const { return 0; }
     /// Returns false if the leader is of a release that lacks `leader_link::share_lock`.
     virtual bool can_share_through_link() const { return true; }
     virtual void warn(std::string const& /*message*/) const {}
@@ -46,6 +48,8 @@ public:
     nullable_datum call(function_id function, std::span<nullable_datum const> arguments, surroundings const& with);
 
     bool empty() const { return held_.empty(); }
+    /// Returns whether a session-level lock without a link was taken in another epoch of this node's lock table.
+    bool has_lock_outside(std::uint64_t epoch) const;
     /// Releases all session-level locks.
     void clear() { held_.clear(); }
 
@@ -64,6 +68,7 @@ private:
         mvcc::lock_table& table;
         mvcc::lock_owner owner;
         std::unique_ptr<mvcc::leader_link> link;  ///< If there is one, it holds the lock instead of `owner`.
+        std::uint64_t epoch = 0;                  ///< It is set if there is no link.
         std::int64_t count = 1;
     };
 

@@ -4,6 +4,8 @@
 #include <phantomdb/instance/system/advisory_locks.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 
+#include <algorithm>
+
 namespace phantomdb::sql {
 
 namespace {
@@ -34,6 +36,11 @@ advisory_locks::session_lock* advisory_locks::find(std::string const& key, mvcc:
 advisory_locks::session_lock* advisory_locks::find_any(std::string const& key) const {
     session_lock* const exclusive = find(key, exclusive_advisory);
     return exclusive != nullptr ? exclusive : find(key, shared_advisory);
+}
+
+bool advisory_locks::has_lock_outside(std::uint64_t epoch) const {
+    return std::ranges::any_of(held_,
+                               [&](auto const& entry) { return !entry.second->link && entry.second->epoch != epoch; });
 }
 
 /// The session already holds the key in some way. Calls `grant` once it holds it in the wanted mode or a stronger one.
@@ -85,6 +92,7 @@ bool advisory_locks::lock_for_session(request const& wanted, surroundings const&
     } else {
         is_granted = lock->table.acquire(lock->owner, wanted.key, wanted.mode, wanted.wait, with.timeout, with.cancel);
     }
+    if (!lock->link) lock->epoch = with.caller.lock_epoch();
     if (is_granted) held_.emplace(std::pair(wanted.key, wanted.mode), std::move(lock));
     return is_granted;
 }

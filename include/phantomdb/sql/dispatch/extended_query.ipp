@@ -355,6 +355,7 @@ session::outcome session::execute(portal& bound, std::size_t max_rows, result_si
 void session::sync(result_sink& sink) {
     session_core& core = *state_;
     idle_afterwards const idle{core};
+    core.running.is_before_commit = false;  // An empty statement has left it set.
     if (core.block == block_state::implicit) {
         guarded(core, &sink, [&] { return core.commit(); });
     }

@@ -73,7 +73,7 @@ void session::run(std::string_view script, result_sink& sink) {
         core.running.in_script = statements.size() > 1;
         struct leaving {
             session_core& of;
-            ~leaving() { of.running.in_script = false; }
+            ~leaving() { of.running.in_script = of.running.is_before_commit = false; }
         } const at_the_end{core};
         for (std::size_t i = 0; i < statements.size(); ++i) {
             bool last = i + 1 == statements.size();

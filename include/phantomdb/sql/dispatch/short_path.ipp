@@ -81,6 +81,26 @@ bool writes_by_key(compiled_query const& query) {
     return std::ranges::none_of(view.relations, has_many_rows) && std::ranges::none_of(query.tables, checks_by_scans);
 }
 
+/// Returns whether the statement may write other tables through foreign keys, and so fire their triggers.
+bool may_cascade(schema::catalog const& catalog, compiled_query const& query) {
+    return std::ranges::any_of(query.bound.query.view().relations, [&](query::relation const& relation) {
+        bool const erases = relation.kind == query::relation_kind::erase;
+        bool const updates =
+            relation.kind == query::relation_kind::update ||
+            (relation.kind == query::relation_kind::insert && relation.conflict == query::conflict_action::update);
+        if (!erases && !updates) return false;
+        schema::table_layout const& layout = *query.tables[static_cast<std::size_t>(relation.table)].layout;
+        auto const acts = [&](schema::foreign_key_descriptor const& key) {
+            return key.referenced_table == layout.table->id &&
+                   (erases ? key.on_delete : key.on_update) > schema::referential_action::restrict_;
+        };
+        return layout.in_partition_tree || std::ranges::any_of(layout.table->referenced_by, [&](schema::object_id id) {
+                   auto const child = catalog.table(id);
+                   return child && std::ranges::any_of(child->foreign_keys, acts);
+               });
+    });
+}
+
 /// Returns whether nothing else will be written before the transaction commits.
 bool commits_at_once(session_core const& session) {
     return session.running.is_before_commit && session.block == block_state::implicit &&
@@ -108,7 +128,7 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
     if (best == short_path::none || session.level != mvcc::isolation::read_committed || session.is_attached() ||
         session.is_debugged || session.routines.innermost != nullptr || session.routines.fixed_view != nullptr ||
         session.context().defined || session.shared.barriers.may_exist() || session.transaction()->has_collector() ||
-        (session.read_only && !query.bound.read_only))
+        (!query.bound.read_only && (session.read_only || may_cascade(session.catalog(), query))))
         return short_path::none;
     // A node often lacks DDL that another has just committed. The second run would then leave a gap in a sequence.
     if (query.uses <= first_runs &&
@@ -237,6 +257,10 @@ void group_write::restart(compiled_query const& query) {
     if (path_ == short_path::attempt) {
         query.failed_attempts = std::min<std::uint8_t>(query.failed_attempts + 1, most_failures);
         query.skipped_attempts = static_cast<std::uint16_t>((1U << query.failed_attempts) - 2);
+        // The attempt was the transaction's first statement, and may not have sent the locks of its tables.
+        transaction_context::savepoint without_tables;
+        without_tables.locks = session_.transaction()->locks();
+        session_.context().release_locks_since(without_tables);
     }
     leave_path();
     session_.see_group(true);

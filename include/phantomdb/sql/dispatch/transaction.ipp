@@ -106,6 +106,11 @@ void session_core::look_at_group() {
     serves = wants_to && !options.is_worker && !is_debugged && (leads || shared.replica->leader_takes_calls());
     follows = !leads && !serves;
     has_led |= leads && !wants_to;
+    // Nothing watches a lock that was taken before the server became a node.
+    if (outlives_leadership && advisory.has_lock_outside(shared.shard->epoch())) {
+        advisory_loss.link_lost();
+        cancel.check();
+    }
     // Clients that look for the leader must find it, unless the user has chosen `serve`.
     serves_by_default =
         !leads && serves && settings.describe("phantomdb.on_follower").source == setting_source::built_in;

@@ -329,6 +329,7 @@ private:
         link->watch(session_.advisory_loss, owner);
         return link;
     }
+    std::uint64_t lock_epoch() const override { return session_.shared.shard->epoch(); }
     bool can_share_through_link() const override {
         return session_.shared.replica->takes_writes() || session_.shared.replica->leader_takes_group_calls();
     }
