@@ -199,6 +199,7 @@ class PointInTime(Archiving):
                 stage.crash(node)
                 self.await_groups(3)
                 busy.append(("three groups", later(), "2"))
+            later()  # The last restore must have commits to leave out.
         record("one group", "accounts1", "transfers1", "accounts2", "transfers2")
         transfers = {"1": set(self.run_sql("select * from transfers1"))}
         self.run_sql("drop table accounts1, transfers1")
