@@ -97,6 +97,8 @@ void replica::state::make_image_if_needed() {
 void replica::state::begin_hand_over(node_id successor) {
     constexpr std::chrono::seconds writers_grace{1};
     if (successor == member_->core().id()) return;
+    // A repeated request must not extend the time for which open transactions hold up all new ones.
+    if (hand_over_ && hand_over_->successor == successor && hand_over_->term == member_->core().term()) return;
     hand_over_ = {successor, member_->core().term(), clock::now() + writers_grace};
     go_on_with_hand_over();
 }
