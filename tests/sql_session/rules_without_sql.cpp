@@ -365,7 +365,7 @@ TEST_CASE("every function about the system answers a rule as it does in a sessio
     }
     CHECK(refused_alike(calls) ==
           "phantom.remove_node(1::int8) is null refused 55000\nphantom.transfer_leadership(1::int8) is null refused "
-          "55000\n");
+          "55000\nphantom.start_cluster('things'::text) is null refused 0A000\n");
 }
 
 TEST_CASE("names, settings and forms of expressions mean the same without SQL") {

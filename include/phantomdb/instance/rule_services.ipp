@@ -88,9 +88,10 @@ public:
                 PHANTOMDB_SAGA_FUNCTIONS(X)
 #undef X
                 throw error(errc::feature_not_supported, "functions about sagas need a SQL session to run in");
+            case function_id::start_cluster:
+                throw error(errc::feature_not_supported, "only phantomd can start a cluster while it runs");
             case function_id::remove_node:
             case function_id::transfer_leadership:
-            case function_id::start_cluster:
             case function_id::set_goal:
             case function_id::drain_node:
             case function_id::undrain_node:

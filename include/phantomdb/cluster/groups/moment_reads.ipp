@@ -140,8 +140,8 @@ private:
     }
 
     template <class Iterator>
-    row_page merge(Iterator next, Iterator end, cursor_part<storage::database_snapshot> const& part, bool is_forward,
-                   std::size_t page_bytes) const {
+    row_page merge(Iterator next, Iterator const& end, cursor_part<storage::database_snapshot> const& part,
+                   bool is_forward, std::size_t page_bytes) const {
         auto cursor = base_.cursor(part.from, part.to);
         is_forward ? cursor.seek(part.from) : cursor.seek_before(part.to);
         for (row_page page;;) {

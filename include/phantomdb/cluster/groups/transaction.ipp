@@ -76,7 +76,8 @@ void distributed_transaction::release_locks_since(owner_type& owner, std::size_t
     while (counted_ > mark) {
         std::size_t const released = std::min(runs_.back().second, counted_ - mark);
         counted_ -= released;
-        if ((runs_.back().second -= released) == 0) runs_.pop_back();
+        runs_.back().second -= released;
+        if (runs_.back().second == 0) runs_.pop_back();
     }
     auto const kept_in = [&](group_id group) {
         std::size_t kept = 0;

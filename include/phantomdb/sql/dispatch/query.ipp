@@ -207,8 +207,8 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     // Higher levels keep the snapshot of their first statement, whatever that reads: the group is asked for it, and never again.
     bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
     if (!query || (keeps_snapshot && session.statement_ran)) return query;
-    if (short_path const path = may_be_short ? choose_short_path(session, *query) : short_path::none;
-        path != short_path::none) {
+    if (short_path const path = may_be_short ? choose_short_path(session, *query) : short_path::ordinary;
+        path != short_path::ordinary) {
         how = path == short_path::attempt ? assurance::by_attempt : assurance::by_one_group;
         return query;
     }
@@ -437,17 +437,17 @@ std::optional<std::string> run_short_read(session_core& session, std::shared_ptr
     short_path path =
         limit_short_path(*query, how == assurance::by_attempt ? short_path::attempt : short_path::one_group);
     if (path == short_path::one_group && cluster::group_snapshot::of(session.transaction()->snapshot()) == nullptr)
-        path = short_path::none;
+        path = short_path::ordinary;
     try {
         require_rights(session, *query);
     } catch (error const&) {  // This node may not have heard of a grant yet.
-        path = short_path::none;
+        path = short_path::ordinary;
     }
-    if (path != short_path::none && !query->bound.read_only) {
+    if (path != short_path::ordinary && !query->bound.read_only) {
         group_write checks(session, path);
         return run_write(session, prepared, parameters, sink, nullptr, std::move(query), checks);
     }
-    if (path != short_path::none) {
+    if (path != short_path::ordinary) {
         if (auto tag = run_short_read(session, query, parameters, sink)) return *std::move(tag);
     }
     session.see_group(!query->bound.read_only);
@@ -500,7 +500,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
         return "SELECT " + std::to_string(rows.count());
     }
     if (session.shared.shard->router() != nullptr) [[unlikely]] {
-        group_write checks(session, short_path::none);
+        group_write checks(session, short_path::ordinary);
         return run_write(session, prepared, parameters, sink, counters, std::move(query), checks);
     }
     one_log_write checks{session, how};

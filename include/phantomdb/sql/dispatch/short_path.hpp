@@ -18,7 +18,7 @@ class distributed_transaction;
 
 namespace phantomdb::sql {
 
-enum class short_path : std::uint8_t { none, one_group, attempt };
+enum class short_path : std::uint8_t { ordinary, one_group, attempt };
 
 /// Chooses for a statement that has not asked the cluster for anything yet.
 short_path choose_short_path(session_core const& session, compiled_query const& query);

@@ -112,7 +112,7 @@ bool commits_at_once(session_core const& session) {
 
 short_path limit_short_path(compiled_query const& query, short_path most) {
     if (query.short_path == 0) {
-        short_path best = short_path::none;
+        short_path best = short_path::ordinary;
         if (!has_other_effects(query) && has_one_scan(query))
             best = writes_by_key(query) ? short_path::attempt : short_path::one_group;
         query.short_path = static_cast<std::uint8_t>(best) + 1;
@@ -123,17 +123,17 @@ short_path limit_short_path(compiled_query const& query, short_path most) {
 short_path choose_short_path(session_core const& session, compiled_query const& query) {
     constexpr std::uint64_t first_runs = 3;
     bool const has_groups = session.shared.shard->router() != nullptr;
-    if (!has_groups && (!session.serves || session.shared.replica->takes_writes())) return short_path::none;
+    if (!has_groups && (!session.serves || session.shared.replica->takes_writes())) return short_path::ordinary;
     short_path const best = limit_short_path(query, short_path::attempt);
-    if (best == short_path::none || session.level != mvcc::isolation::read_committed || session.is_attached() ||
+    if (best == short_path::ordinary || session.level != mvcc::isolation::read_committed || session.is_attached() ||
         session.is_debugged || session.routines.innermost != nullptr || session.routines.fixed_view != nullptr ||
         session.context().defined || session.shared.barriers.may_exist() || session.transaction()->has_collector() ||
         (!query.bound.read_only && (session.read_only || may_cascade(session.catalog(), query))))
-        return short_path::none;
+        return short_path::ordinary;
     // A node often lacks DDL that another has just committed. The second run would then leave a gap in a sequence.
     if (query.uses <= first_runs &&
         calls_function(query, [](auto const& function) { return function.name == "nextval"; }))
-        return short_path::none;
+        return short_path::ordinary;
 
     bool const is_alone =
         !session.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
@@ -148,7 +148,7 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
         attempts = false;
     }
     if (attempts) return short_path::attempt;
-    return has_groups ? short_path::one_group : short_path::none;
+    return has_groups ? short_path::one_group : short_path::ordinary;
 }
 
 // ---- reads ----
@@ -182,7 +182,7 @@ void group_write::leave_path() noexcept {
     env::memory_gauge::exemption const small;
     if (groups() != nullptr) groups()->end_statement();
     if (std::exchange(has_joined_, false)) session_.transaction()->join_groups(nullptr);
-    if (std::exchange(path_, short_path::none) != short_path::none) session_.transaction()->refresh_snapshot();
+    if (std::exchange(path_, short_path::ordinary) != short_path::ordinary) session_.transaction()->refresh_snapshot();
 }
 
 bool group_write::lock_tables(compiled_query const& query) {
@@ -210,12 +210,12 @@ bool group_write::lock_tables(compiled_query const& query) {
         // The snapshot must not be older than a lock, or it would miss what the lock's previous holder has written.
         std::uint64_t const version = session_.catalog().version();
         auto const started = session_.running.time;
-        path_ = short_path::none;
+        path_ = short_path::ordinary;
         session_.see_group(true);
         session_.running.time = started;
         if (session_.catalog().version() != version) return true;
     }
-    if (path_ == short_path::none) return session_.catch_up_with_definitions(query.bound.tables);
+    if (path_ == short_path::ordinary) return session_.catch_up_with_definitions(query.bound.tables);
     groups()->read_one_group(transaction, scanned_table(query), true);
     return false;
 }
@@ -235,13 +235,13 @@ bool group_write::is_outdated(compiled_query const& query, exec::sql_transaction
         if (has_committed) return transaction.rollback_to(mark), false;
     }
     groups()->take_table_locks(transaction);
-    return path_ != short_path::none && !groups()->confirm_reads(transaction, transaction.has_writes());
+    return path_ != short_path::ordinary && !groups()->confirm_reads(transaction, transaction.has_writes());
 }
 
 bool group_write::is_outdated(error const& failure) {
     std::string_view const kind = failure.code.view().substr(0, 2);
     bool const depends_on_rows = kind == "21" || kind == "22" || kind == "23" || kind == "42" || kind == "44";
-    if (groups() == nullptr || !depends_on_rows || (path_ == short_path::none && kind != "23")) return false;
+    if (groups() == nullptr || !depends_on_rows || (path_ == short_path::ordinary && kind != "23")) return false;
     exec::sql_transaction& transaction = *session_.transaction();
     try {
         if (groups()->defers_locks()) groups()->finish_attempt(transaction, false);

@@ -126,7 +126,7 @@ private:
         if (shard.group == cluster::root_group) return {};
         cluster::group_id const next = map_->groups().contains(shard.destination) ? shard.destination : shard.group;
         std::set<raft::node_id> fillers = cluster::voting_nodes(map_->groups().at(next));
-        for (raft::node_id const node : holders_of(shard)) fillers.erase(node);
+        for (raft::node_id const holder : holders_of(shard)) fillers.erase(holder);
         return fillers;
     }
     cluster::shard_health health_of(cluster::group_shard const& shard) {

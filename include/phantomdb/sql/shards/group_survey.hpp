@@ -12,10 +12,10 @@ namespace phantomdb::sql {
 
 /// Making one asks all reachable nodes if the cluster has groups. Without `asks_nodes`, the map is taken at its word.
 struct group_survey {
-    explicit group_survey(instance::shared_state& node, bool asks_nodes = true) {
-        cluster::group_node const& groups = node.replicated->groups();
+    explicit group_survey(instance::shared_state& shared, bool asks_nodes = true) {
+        cluster::group_node const& groups = shared.replicated->groups();
         map = groups.is_active() ? groups.map() : std::make_shared<cluster::group_map const>();
-        if (asks_nodes && !map->groups().empty()) reports = gather_replica_reports(node);
+        if (asks_nodes && !map->groups().empty()) reports = gather_replica_reports(shared);
         facts = facts_of(groups, *map, reports);
     }
 
@@ -24,7 +24,7 @@ struct group_survey {
                                                                       cluster::group_map const& map,
                                                                       replica_reports const& reports) {
         std::map<cluster::group_id, cluster::group_facts> facts;
-        for (auto const& [node, replicas] : reports) {
+        for (auto const& [host, replicas] : reports) {
             for (cluster::replica_report const& report : replicas) {
                 if (report.is_lost) facts[report.group].lost.insert(report.id);
             }

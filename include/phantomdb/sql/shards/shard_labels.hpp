@@ -65,7 +65,7 @@ public:
                 text += (text.empty() ? "" : ", ") +
                         (!value.null && physical_of(part.type) == physical::text ? quote_text(shown) : shown);
             }
-        } catch (error const&) {  // cut before the key's columns were changed
+        } catch (error const&) {  // NOLINT(bugprone-empty-catch): The key's columns have changed since the split.
         }
         if (!rest.empty())
             text += (text.empty() ? "" : ", ") + to_text({type_id::bytea}, datum{rest.substr(0, most_shown)});

@@ -19,7 +19,7 @@ public:
     /// Load must last for so many periods before it counts.
     static constexpr std::size_t periods = 3;
 
-    explicit shard_meter(cluster::group_node& node) : node_(node) {}
+    explicit shard_meter(cluster::group_node& groups) : node_(groups) {}
 
     /// Adds the load since the last call to the picture, and drops its oldest period.
     void end_period(cluster::rebalance_picture& picture);
