@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the busiest node's cost for a commit in clusters of several sizes. docs/benchmarks/cluster.md has the method.
+"""Measures the busiest node's cost for a commit in clusters of several sizes. docs/benchmarks/scaling.md has the method.
 
 benchmarks/cluster/scaling.py build/release [--nodes 3,12] [--work updates,inserts] [--rounds 5] [--seconds 5]
 benchmarks/cluster/scaling.py build/release --work tpcc --tpcc FOLDER     FOLDER has Percona's sysbench-tpcc scripts
