@@ -14,7 +14,7 @@
 
 namespace phantomdb::cluster {
 
-/// Owns the node's identity (phantomdb.node) and its transport, admits nodes, and lets the steward place the votes.
+/// Owns the node's identity (phantomdb.node) and its transport, admits nodes, and runs the placement of voters.
 /// The replica's lock guards its data. It is defined in root_role.ipp and replica_members.ipp.
 class root_role final : public replica_role, public replica_roster {
 public:

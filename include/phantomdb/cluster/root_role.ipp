@@ -108,7 +108,7 @@ transport_handlers root_role::make_handlers() {
 }
 
 void root_role::connect(replica_log const& log) {
-    // Who has nothing knows where to ask, and not who is there now: it may have been away for long.
+    // A node with an empty log knows only addresses, so it asks which nodes are at them now.
     bool const asks = log.empty();
     raft::membership const members = replica_->core().members();
     // The only member of a new cluster has no leader to wait for.
@@ -209,7 +209,7 @@ std::string root_role::judge_greeting(hello const& said) {
             return std::string("this node cannot record the identities of its peers: ") + e.what();
         }
     }
-    // Who has a cluster, and knows nothing else of this node, has heard that all are new.
+    // A founder waits for the other founders, unless a peer shows that the cluster already exists.
     if (founds) awaited_.erase(said.from);
     else if (!said.joins) awaited_.clear();
     return {};

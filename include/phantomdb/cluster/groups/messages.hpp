@@ -96,7 +96,7 @@ struct lock_result {
 };
 
 struct commit_order {
-    lock_order locks;  ///< The leader never waits for these.
+    lock_order locks;  ///< The leader waits only for the locks of the shards.
     std::string batch;
     bool is_stamped = false;
     bool leaves_catalog_to_leader = false;

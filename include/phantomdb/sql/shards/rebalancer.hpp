@@ -26,7 +26,7 @@ public:
     /// Ends the move under way at its next step.
     ~rebalancer();
 
-    /// Passes the state of the cluster to the thread, and what it asks for to `steward`. It does not wait.
+    /// Passes the cluster state to the thread, and the thread's requests for groups to `steward`. It does not wait.
     void round(cluster::group_picture const& root, group_steward& steward);
 
 private:
