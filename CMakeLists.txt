@@ -161,10 +161,7 @@ if(PHANTOMDB_TESTS)
         add_executable(simulate tests/cluster/program/main.cpp)
         target_compile_features(simulate PRIVATE cxx_std_20)
         target_include_directories(simulate PRIVATE include tests)
-        # Databases without SQL are headers alone, too.
-        target_compile_definitions(simulate PRIVATE PHANTOMDB_HAS_LZ4 PHANTOMDB_HAS_ZSTD)
-        target_link_libraries(simulate PRIVATE phantomdb_strict CLI11::CLI11 Threads::Threads PkgConfig::phantomdb_lz4
-                              PkgConfig::phantomdb_zstd)
+        target_link_libraries(simulate PRIVATE phantomdb_sql phantomdb_strict CLI11::CLI11)
     endif()
     if(TARGET phantomd)  # tortures what the tests torture, for as long as one likes; not installed
         file(GLOB torture_sources CONFIGURE_DEPENDS tests/torture/program/*.cpp)

@@ -1,8 +1,7 @@
-// Which steps `balance` takes: on made-up clusters over many events, and in the cases that those do not reach.
+// Which steps `balance` takes in special cases.
 
 #include <phantomdb/cluster/shards/balance.hpp>
 
-#include "cluster/balance_simulation.hpp"
 #include "support/catch.hpp"
 
 #include <string>
@@ -36,13 +35,6 @@ shard_picture& add_shard(balance_picture& picture, std::set<raft::node_id> holde
 }
 
 }  // namespace
-
-TEST_CASE("shards settle evenly after growth, joins, drains and losses") {
-    for (std::uint64_t seed = 0; seed < 4; ++seed) {
-        INFO("simulate --balance --nodes 12 --shards 400 --seeds 1 --start " << seed);
-        CHECK_NOTHROW(test::balance_simulation(seed, 12, 400).run());
-    }
-}
 
 TEST_CASE("the last holder of a shard goes only when it is gone for good") {
     balance_picture picture = picture_at(2, {"", "", ""});

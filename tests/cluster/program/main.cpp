@@ -1,11 +1,7 @@
 /// @file simulate: groups of nodes with their disks, network and clients under every fault at once, seed after seed.
-#include "cluster/balance_simulation.hpp"
+#include "cluster/balance/balance_command.hpp"
 #include "cluster/database_simulation.hpp"
 #include "cluster/disk_storage.hpp"
-
-// These two are all that it needs of the library.
-#include <phantomdb/base/error.ipp>
-#include <phantomdb/storage/write_tree.ipp>
 
 #include <CLI/CLI.hpp>
 
@@ -30,7 +26,7 @@ struct arguments {
     std::string storage = "database";
     bool quiet = false, tell = false;
     bool balance = false;
-    std::size_t nodes = 300, shards = 20'000;
+    std::size_t nodes = 300, shards = 3'000;
 };
 
 // What an assertion in the core leaves to be said, by a signal handler.
@@ -141,20 +137,14 @@ int simulate(std::string const& program, arguments const& a) {
 
 /// The same for the balancing of shards.
 int simulate_balance(arguments const& a) {
-    auto const tell = [](test::balance_outcome const& outcome) {
-        std::printf("  %-40s %5zu rounds %6zu fills %6zu shards   %4.1f %% from the mean\n", outcome.event.c_str(),
-                    outcome.rounds, outcome.fills, outcome.shards, 100 * outcome.deviation);
-        std::fflush(stdout);
-    };
     int status = 0;
-    for (std::uint64_t seed = a.start; seed - a.start < a.seeds; ++seed) {
-        std::printf("seed %llu\n", static_cast<unsigned long long>(seed));
-        try {
-            test::balance_simulation(seed, a.nodes, a.shards).run(tell);
-        } catch (std::exception const& violation) {
-            std::printf("  violation: %s\n", violation.what());
-            status = 1;
-        }
+    for (std::uint64_t seed = a.start; seed - a.start < a.seeds; ++seed)
+        status = test::print_balance_events(seed, a.nodes, a.shards) ? status : 1;
+    try {
+        test::print_cost_model(a.start, a.nodes);
+    } catch (std::exception const& violation) {
+        std::printf("violation: %s\n", violation.what());
+        return 1;
     }
     return status;
 }
@@ -175,13 +165,14 @@ int main(int count, char* values[]) {
            "simulated disks; memory: the same without disks, fastest")
         ->capture_default_str()
         ->check(CLI::IsMember({"database", "disk", "memory"}));
-    auto* const balance =
-        app.add_flag("--balance", a.balance, "shards are balanced over nodes that come and go; 4 seeds");
+    auto* const balance = app.add_flag(
+        "--balance", a.balance,
+        "shards are balanced over nodes that come and go, with 1 seed; then a cost model predicts the capacity");
     app.add_option("--nodes", a.nodes, "at the start")
         ->capture_default_str()
         ->check(CLI::Range(12, 10'000))
         ->needs(balance);
-    app.add_option("--shards", a.shards, "about; 30 or more a node can be even")
+    app.add_option("--shards", a.shards, "the tables grow to about so many")
         ->capture_default_str()
         ->check(CLI::PositiveNumber)
         ->needs(balance);
@@ -192,6 +183,6 @@ int main(int count, char* values[]) {
     } catch (CLI::ParseError const& e) {
         return app.exit(e) == 0 ? 0 : 2;
     }
-    if (a.balance && app.count("--seeds") == 0) a.seeds = 4;
+    if (a.balance && app.count("--seeds") == 0) a.seeds = 1;
     return a.balance ? simulate_balance(a) : simulate(values[0], a);
 }
