@@ -18,6 +18,7 @@
 #include <phantomdb/cluster/groups/change_watch.ipp>
 #include <phantomdb/cluster/groups/deadlocks.ipp>
 #include <phantomdb/cluster/groups/divided_commit.ipp>
+#include <phantomdb/cluster/groups/feed_drain.ipp>
 #include <phantomdb/cluster/groups/group_plan.ipp>
 #include <phantomdb/cluster/groups/group_role.ipp>
 #include <phantomdb/cluster/groups/history.ipp>
@@ -42,6 +43,7 @@
 #include <phantomdb/cluster/groups/single_store.ipp>
 #include <phantomdb/cluster/groups/snapshot.ipp>
 #include <phantomdb/cluster/groups/snapshot_bindings.ipp>
+#include <phantomdb/cluster/groups/snapshot_feeds.ipp>
 #include <phantomdb/cluster/groups/snapshot_pieces.ipp>
 #include <phantomdb/cluster/groups/snapshot_reports.ipp>
 #include <phantomdb/cluster/groups/staged_parts.ipp>
@@ -454,6 +456,7 @@
 #include <phantomdb/sql/shards/cluster_goals.ipp>
 #include <phantomdb/sql/shards/cluster_starter.ipp>
 #include <phantomdb/sql/shards/commands.ipp>
+#include <phantomdb/sql/shards/feed_keeper.ipp>
 #include <phantomdb/sql/shards/founding.ipp>
 #include <phantomdb/sql/shards/group_commands.ipp>
 #include <phantomdb/sql/shards/group_places.ipp>

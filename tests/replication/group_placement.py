@@ -131,6 +131,8 @@ class Placement(Stage):
         self.assertIn("all shards of Raft group", psql(node, f"select phantom.move_shard(shard, nodes[1], {target}) {european}").stderr)
         self.eventually(node, f"select nodes, state {european}", [f"{{{target}}}|settled"])
 
+        self.sql(self.leader(), "alter table users set (keep_changes = '1h'); select pg_create_logical_replication_slot('slot', 'pgoutput')")
+        [position] = self.sql(node, "select phantom.change_position(); update users set id = 2 where region = 'us'")
         kill(self.nodes[3])
         self.eventually(node, f"select state {GROUPS} and region = 'us'", ["unreachable"])
         self.refused(self.leader(), "select phantom.remove_node(3)", "55000")
@@ -139,6 +141,8 @@ class Placement(Stage):
         self.sql(node, "select phantom.reset_lost_shard(shard) from phantom.shards where state = 'lost'")
         self.assertEqual(self.sql(self.nodes[2], "alter table users add n int; insert into users values ('us', 4); select id from users order by 1"),
                          ["1", "3", "4"])
+        self.refused(node, f"select * from phantom.changes('users', '{position}')", "72000")
+        self.assertEqual(self.sql(node, "select new_row -> 'id' from phantom.changes('users'); select wal_status from pg_replication_slots"), ["4", "lost"])
 
     def test_a_single_server_checks_and_dumps_the_options(self) -> None:
         server = self.start("single")

@@ -38,7 +38,7 @@ struct directory_feed final : feed_source {
         auto& parts = directory->parts();
         if (parts.group.await_reads) parts.group.await_reads();
         moment result;
-        result.bound = binding.over(*parts.catalog->pair_with_snapshot(nullptr, [&] { result.view = parts.view(); }));
+        result.bound = binding.over(*take_feed_view(parts, result.view));
         for (bound_table const& table : result.bound->tables)
             result.requests.push_back({table.stored->table.get(), since});
         return result;

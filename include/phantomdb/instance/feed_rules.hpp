@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/table/feed/feed_reader.hpp>
@@ -89,6 +90,16 @@ inline void set_keep_seconds(schema::catalog const& catalog, schema::table_descr
                                             : "Take it out of its publications first.");
     }
     table.feed.keep_seconds = seconds;
+}
+
+/// Sets `view` to what is committed now, and returns the catalog of the same moment.
+inline exec::stored_catalog::shared take_feed_view(data_directory::engine& parts, exec::sql_view& view) {
+    exec::stored_catalog::shared catalog;
+    mvcc::take_consistent_snapshot([&] {
+        catalog = parts.catalog->pair_with_snapshot(nullptr, [&] { view = parts.view(); });
+        return view.base();
+    });
+    return catalog;
 }
 
 /// Whether one of the feeds has something behind its position, now or within `limit`; also where it has ended or lost changes, which

@@ -38,8 +38,8 @@ OMISSIONS: dict[str, list[Edit]] = {
     # ---- the oracle and snapshots ----
     "new_oracle_trusts_its_clock": [skip("replica.ipp", "if (group_ == root_group) node_.time().raise(")],
     "deposed_oracle_answers": [
-        replace("oracle.ipp", "root.close_below(time, epoch)",
-                "OMIT ? root.history().position() : root.close_below(time, epoch)")],
+        replace("oracle.ipp", "node_.root().close_below(time, epoch)",
+                "OMIT ? node_.root().history().position() : node_.root().close_below(time, epoch)")],
     "snapshot_from_own_clock": [
         replace("snapshot.ipp", "issued_time const issued = node_.times().issue();",
                 "if (OMIT) node_.time().raise(std::max(node_.time().now() + 1, node_.root().shard().wall_time()));"
@@ -56,7 +56,7 @@ OMISSIONS: dict[str, list[Edit]] = {
                 " return answer; }"
                 "++node_.counters().times;")],
     # One oracle has issued every time that a session can name. The nearest omission is not to go above those times.
-    "session_forgets_its_time": [replace("oracle.ipp", "known + count", "known + (OMIT ? 0 : count)")],
+    "session_forgets_its_time": [replace("oracle.ipp", "of_feeds) + count", "of_feeds) + (OMIT ? 0 : count)")],
 
     # ---- the time of a group ----
     "commit_ignores_times_seen": [skip("replica_orders.ipp", "node_.time().raise(order.time);")],

@@ -7,7 +7,9 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 namespace phantomdb::cluster {
@@ -20,7 +22,8 @@ struct metadata_changes {
     static metadata_changes of(storage::write_batch const& batch);
 };
 
-/// Returns the map after `batch`, and adds to `batch` the deletion of the shards whose family has no object left.
+/// Returns the map after `batch`, and adds to `batch` the deletion of the shards whose family has no object left, and of
+/// the marks of groups that are no longer drained.
 /// Throws as the constructor of `group_map` does.
 std::shared_ptr<group_map const> map_after(group_map const& before, storage::write_batch& batch);
 
@@ -36,6 +39,7 @@ struct divided_commit {
     std::shared_ptr<group_map const> before, after;  ///< They differ if the batch changes the map.
     metadata_changes changes;
     bool is_stamped = false;
+    bool erases_feeds_everywhere = false;  ///< It must reach every group that has records of feed_rows.hpp.
     std::map<group_id, part> parts;
 
     /// Gives each change of `batch` to the groups that must apply it.
@@ -50,6 +54,8 @@ private:
     std::set<group_id> groups_of_record(std::string_view key, bool& is_for_all_writers) const;
     void add_moves(std::vector<std::string_view> const& notices, std::set<group_id> const* sharing);
     void add_span(std::string_view from, std::string_view to);
+    std::vector<group_id> groups_for_feed_erasure();
+    void add_feed_rows(std::vector<std::pair<std::string_view, std::optional<std::string_view>>> const& rows);
 };
 
 }  // namespace phantomdb::cluster

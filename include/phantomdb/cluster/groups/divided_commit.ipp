@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/divided_commit.hpp>
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/mvcc/change_counts.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
@@ -39,7 +40,15 @@ std::shared_ptr<group_map const> map_after(group_map const& before, storage::wri
         batch.erase(record.first);
         return true;
     });
-    return std::make_shared<group_map const>(std::move(records));
+    auto after = std::make_shared<group_map const>(std::move(records));
+    std::size_t const changes = batch.size();
+    for (group_id const group : before.ready_groups()) {
+        auto const record = after->groups().find(group);
+        if (after->is_drained(group) && (record == after->groups().end() || !record->second.is_surplus ||
+                                         std::ranges::count(after->shards(), group, &group_shard::group) > 0))
+            batch.erase(drained_group_key(group));
+    }
+    return batch.size() == changes ? after : std::make_shared<group_map const>(before.changed_by(batch));
 }
 
 std::vector<group_shard const*> replaced_shards(group_map const& before, group_map const& after) {
@@ -97,7 +106,40 @@ void divided_commit::add_span(std::string_view from, std::string_view to) {
             parts[shard.group].claims.insert({shard.number, shard.generation});
         }
     }
+    if (mvcc::is_feed_key(from) && is_scattered(std::string(from) + '\0')) {
+        for (group_id const group : groups_for_feed_erasure()) groups.insert(group);
+    }
     for (group_id const group : groups) parts[group].batch.erase_span(from, to);
+}
+
+std::vector<group_id> divided_commit::groups_for_feed_erasure() {
+    erases_feeds_everywhere = true;
+    std::vector<group_id> groups = before->feed_groups();
+    std::erase_if(groups, [&](group_id group) { return group != root_group && !after->groups().contains(group); });
+    return groups;
+}
+
+/// The rows of tables have been added, and a group in which they claim a shard cannot be drained meanwhile.
+void divided_commit::add_feed_rows(
+    std::vector<std::pair<std::string_view, std::optional<std::string_view>>> const& rows) {
+    std::vector<group_id> written;
+    std::size_t bytes = 0;
+    for (auto const& [group, writer] : parts) {
+        if (group != root_group && !writer.claims.empty()) written.push_back(group);
+        bytes += writer.batch.bytes().size();
+    }
+    group_id const chosen = written.empty() ? root_group : written[bytes % written.size()];
+    for (auto const& [key, value] : rows) {
+        if (!value || replaces_scattered(key, *value)) {
+            for (group_id const group : groups_for_feed_erasure()) parts[group].batch.erase(key);
+            if (value) parts[root_group].batch.put(key, *value);
+            continue;
+        }
+        // A version that lies with its row replaces the one before, which would otherwise remain in another group.
+        auto const row = written.size() > 1 ? likely_row_key(*after, key) : std::nullopt;
+        group_id const group = row ? after->group_of(*row) : chosen;
+        parts[std::ranges::binary_search(written, group) ? group : chosen].batch.put(key, *value);
+    }
 }
 
 /// If rows change their group, each of the `sharing` groups needs all notices to follow a row.
@@ -117,11 +159,13 @@ void divided_commit::add_moves(std::vector<std::string_view> const& notices, std
 
 void divided_commit::add(storage::write_batch const& batch) {
     std::vector<std::string_view> common_notices, moves;
+    std::vector<std::pair<std::string_view, std::optional<std::string_view>>> feed_rows;
     std::set<group_id> groups_with_moves;
     bool changes_group = false;
     auto const add_key = [&](std::string_view key, std::optional<std::string_view> value = {}) {
         auto const write = [&](part& target) { value ? target.batch.put(key, *value) : target.batch.erase(key); };
         if (is_user_key(key)) return write(part_for(key));
+        if (is_scattered(key)) return static_cast<void>(feed_rows.emplace_back(key, value));
         bool is_for_all_writers = false;
         std::set<group_id> const groups = groups_of_record(key, is_for_all_writers);
         if (key.starts_with(mvcc::notice_prefix(mvcc::notice_kind::row_move)) && !is_for_all_writers) {
@@ -134,6 +178,7 @@ void divided_commit::add(storage::write_batch const& batch) {
         if (is_for_all_writers) common_notices.push_back(key);
     };
     batch.for_each(add_key, add_key, [&](std::string_view from, std::string_view to) { add_span(from, to); });
+    if (!feed_rows.empty()) add_feed_rows(feed_rows);
     add_moves(moves, changes_group ? &groups_with_moves : nullptr);
     for (auto& [group, writer] : parts) {
         for (std::string_view const notice : common_notices) writer.batch.erase(notice);

@@ -3,6 +3,7 @@
 /// In the root group:
 ///
 ///     18 · 'b'                                →  the oracle's bound: no time above it has been issued
+///     18 · 'm' · 'd' · u32 group              →  nothing: the surplus group has no records of change feeds left
 ///     18 · 'm' · 'g' · u32 group              →  `group_record`
 ///     18 · 'm' · 'o' · u32 object             →  `object_rule`
 ///     18 · 'm' · 's' · u64 shard              →  `group_shard`
@@ -16,9 +17,9 @@
 ///     18 · 'v'                                →  the schema version, which rises with each DDL commit
 ///     18 · 'w' · u64 shard                    →  the generation of a shard that the group owns
 ///
-/// Only as locks, in the root group:
+/// Only as locks, and except for the first only in the root group:
 ///
-///     18 · 'f'                                   orders the commits that write to change feeds
+///     18 · 'f'                                   no commit writes to change feeds in the group while it is exclusive
 ///     18 · 'g'                                   no group is added or removed while it is shared
 ///     18 · 'u' · u32 object                      the object is not placed while it is shared
 ///
@@ -48,7 +49,7 @@ inline constexpr group_time newest_time = ~group_time{0};
 
 enum class group_key_kind : char {
     bound = 'b',
-    feed_order = 'f',
+    feed_writers = 'f',
     group_list = 'g',
     move_token = 'k',
     map = 'm',

@@ -89,11 +89,14 @@ struct group_shard {
     }
 };
 
-enum class map_entry : char { group = 'g', object = 'o', shard = 's' };
+enum class map_entry : char { drained = 'd', group = 'g', object = 'o', shard = 's' };
 
 inline std::string group_map_key(map_entry kind) { return group_key(group_key_kind::map) + static_cast<char>(kind); }
 inline std::string group_record_key(group_id group) {
     return group_map_key(map_entry::group) + storage::object_prefix(group);
+}
+inline std::string drained_group_key(group_id group) {
+    return group_map_key(map_entry::drained) + storage::object_prefix(group);
 }
 inline std::string object_rule_key(std::uint32_t object) {
     return group_map_key(map_entry::object) + storage::object_prefix(object);
@@ -145,6 +148,10 @@ public:
     std::map<group_id, group_record> const& groups() const { return groups_; }
     /// Returns the root group, and then the others that are ready, in rising order.
     std::vector<group_id> ready_groups() const;
+    /// A drained group is surplus, has no shards, and has no records of change feeds (feed_rows.hpp).
+    bool is_drained(group_id group) const { return records_.contains(drained_group_key(group)); }
+    /// Returns the ready groups that are not drained.
+    std::vector<group_id> feed_groups() const;
     std::map<std::uint32_t, object_rule> const& objects() const { return objects_; }
     /// They are ordered by family, first home and hash.
     std::vector<group_shard> const& shards() const { return shards_; }

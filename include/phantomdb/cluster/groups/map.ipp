@@ -101,6 +101,7 @@ group_map::group_map(records_type records) : records_(std::move(records)) {
     for (auto const& [key, value] : records_) {
         std::uint32_t const id = storage::object_of(std::string_view(key).substr(head));
         switch (static_cast<map_entry>(key[head - 1])) {
+            case map_entry::drained: break;
             case map_entry::group: groups_[id] = codec::unpack<group_record>(value); break;
             case map_entry::object: objects_[id] = codec::unpack<object_rule>(value); break;
             case map_entry::shard: shards_.push_back(codec::unpack<group_shard>(value)); break;
@@ -177,6 +178,12 @@ std::vector<group_id> group_map::ready_groups() const {
         if (record.is_ready) ready.push_back(group);
     }
     return ready;
+}
+
+std::vector<group_id> group_map::feed_groups() const {
+    std::vector<group_id> groups = ready_groups();
+    std::erase_if(groups, [&](group_id group) { return is_drained(group); });
+    return groups;
 }
 
 std::span<group_shard const> group_map::shards_of(std::uint32_t family) const {

@@ -147,6 +147,7 @@ enum class group_request_kind : std::uint8_t {
     archive,   ///< for the WAL archive
     merge,     ///< for large transactions
     watch,     ///< for concurrent index builds
+    stamps,    ///< the number of times for commits that write change feeds; the last of them
 };
 
 struct group_request {

@@ -29,7 +29,12 @@ bool wanted_keys::overlaps(storage::write_batch const& batch) const {
     auto const on_span = [&](std::string_view from, std::string_view to) {
         is_written = is_written || overlaps(from, to);
     };
-    batch.for_each(on_key, on_key, on_span);
+    auto const on_put = [&](std::string_view key, std::string_view value) {
+        if (!mvcc::is_keyed_by_time(key) || mvcc::unstamped_place(key, value) == nullptr) return on_key(key);
+        // The outcome may give the key any time.
+        on_span(key.substr(0, mvcc::feed_prefix_bytes), codec::prefix_end(key.substr(0, mvcc::feed_prefix_bytes)));
+    };
+    batch.for_each(on_put, on_key, on_span);
     mvcc::staging::for_each_staged_range(batch, on_span);
     return is_written;
 }

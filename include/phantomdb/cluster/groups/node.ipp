@@ -69,6 +69,9 @@ void group_node::add_handlers() {
     serve(time, [this](group_replica&, body_type body, cancel_type) {
         return pack(times_->issue_here(unpack<std::uint64_t>(body)));
     });
+    serve(stamps, [this](group_replica&, body_type body, cancel_type) {
+        return pack(times_->advance(unpack<std::uint64_t>(body), root_->require_leader()));
+    });
     serve(report, [this](group_replica&, body_type body, cancel_type) {
         return pack(reports_->merge(unpack<node_needs>(body)));
     });

@@ -2,7 +2,7 @@
 ///
 /// 1. The oracle issues rising times, above all that it has heard of, and otherwise follows its clock.
 /// 2. It stays at or below a bound that it commits a second ahead. A successor starts at that bound.
-/// 3. It answers after a read barrier, so a deposed oracle answers nobody.
+/// 3. It answers snapshots after a read barrier, so a deposed oracle answers none.
 #pragma once
 
 #include <phantomdb/cluster/groups/messages.hpp>
@@ -26,6 +26,11 @@ public:
     issued_time issue(std::uint64_t count = 1, mvcc::interrupt const* cancel = nullptr);
     /// Does the same on the root group's leader. Throws `not_served_here` on another node.
     issued_time issue_here(std::uint64_t count);
+    /// Returns the last of `count` times that are given to nobody else, and are above all that this node has heard of.
+    /// They are for commits, and need no read barrier. Throws as `issue`.
+    group_time issue_stamps(std::uint64_t count);
+    /// Does the same on the root group's leader.
+    group_time advance(std::uint64_t count, std::uint64_t epoch);
 
     /// Returns a number that is unique in the cluster, and above those of rows that were inserted without Raft groups.
     /// The numbers rise over all nodes while this node takes few of them. Throws as `issue`.

@@ -15,13 +15,27 @@ issued_time time_source::issue(std::uint64_t count, mvcc::interrupt const* cance
 }
 
 issued_time time_source::issue_here(std::uint64_t count) {
-    group_replica& root = node_.root();
-    std::uint64_t const epoch = root.require_leader();
+    std::uint64_t const epoch = node_.root().require_leader();
+    group_time const time = advance(count, epoch);
+    return {time, node_.root().close_below(time, epoch)};
+}
+
+group_time time_source::issue_stamps(std::uint64_t count) {
+    return codec::unpack<group_time>(node_.ask(root_group, group_request_kind::stamps, codec::pack(count)));
+}
+
+group_time time_source::advance(std::uint64_t count, std::uint64_t epoch) {
+    mvcc::local_shard& shard = node_.root().shard();
     for (;;) {
+        storage::database_snapshot const stored = shard.stored();
+        // A bound that a successor has committed is the successor's to use.
+        if (shard.epoch() != epoch) throw not_served_here();
+        // Change feeds may have later times from before the cluster had groups, or from a publisher.
+        group_time const of_feeds = std::max(mvcc::newest_commit_time(stored), shard.feed().next(0));
         group_time const known = node_.time().now();
-        group_time const time = std::max<group_time>(known + count, root.shard().wall_time());
-        if (time > stored_number(root.shard().stored(), group_key(group_key_kind::bound))) extend_bound(time, epoch);
-        else if (node_.time().advance(known, time)) return {time, root.close_below(time, epoch)};
+        group_time const time = std::max<group_time>(std::max(known, of_feeds) + count, shard.wall_time());
+        if (time > stored_number(stored, group_key(group_key_kind::bound))) extend_bound(time, epoch);
+        else if (node_.time().advance(known, time)) return time;
     }
 }
 

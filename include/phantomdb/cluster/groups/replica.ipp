@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/change_watch.hpp>
 #include <phantomdb/cluster/groups/load_meter.hpp>
 #include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
 #include <phantomdb/codec/archive.hpp>
@@ -49,6 +50,8 @@ void group_replica::applied(std::span<storage::logged_batch const> batches) {
     watch_->applied(commits, history_.position());
     if (group_ != root_group) {
         for (mvcc::queued_commit const& commit : commits) node_.root().shard().changes().count(*commit.batch);
+        if (mvcc::feed_clock& readers = node_.root().shard().feed(); readers.is_awaited())
+            readers.announce(mvcc::newest_commit_time(shard().stored()));
     } else if (node_.map() != map) {
         node_.map_changed();
     }
@@ -61,6 +64,8 @@ void group_replica::installed() {
     history_.reset(stored);
     watch_->end();
     shard().keep_commits_from(stored.lsn());
+    parts_.times->stamp_by(group_, node_.around(),
+                           [&node = node_](std::uint64_t count) { return node.times().issue_stamps(count); });
     has_history_ = true;
     if (group_ != root_group) return;
     shard().route_by(node_);

@@ -1,6 +1,7 @@
 /// @file Carries out the locks, commits, prepares and outcomes of transactions on the leader of a group.
 #pragma once
 
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
@@ -38,16 +39,18 @@ private:
     mvcc::lock_owner owner_;
 };
 
-bool has_feed_keys(storage::write_batch const& batch) {
-    bool is_stamped = false;
-    batch.for_each([&](std::string_view key, std::string_view) { is_stamped = is_stamped || mvcc::is_feed_key(key); },
-                   [&](std::string_view key) { is_stamped = is_stamped || mvcc::is_feed_key(key); },
-                   [](std::string_view, std::string_view) {});
-    return is_stamped;
+/// The log gives a batch that ends with this record its commit time (stamped_entry.hpp).
+void add_feed_clock(storage::write_batch& batch) { batch.put(feed_clock_key(), big_endian(mvcc::unstamped)); }
+
+bool has_feed_clock(storage::write_batch const& batch) {
+    bool has_clock = false;
+    batch.for_each([&](std::string_view key, std::string_view) { has_clock |= key == feed_clock_key(); },
+                   [](std::string_view) {}, [](std::string_view, std::string_view) {});
+    return has_clock;
 }
 
-/// Index entries and erased spans have no locks of their own. The lock that orders their writers may lie in a group that
-/// got an outcome before this one did. So a commit waits for the outcomes of the prepared ones that write its keys.
+/// Index entries, row versions and erased spans have no locks of their own. The lock that orders their writers may lie in
+/// a group that got an outcome before this one did. So a commit waits for the prepared ones that write its keys.
 void await_earlier_writers(group_history const& history, storage::write_batch const& batch,
                            storage::lsn_type stored_position, std::chrono::milliseconds patience,
                            mvcc::interrupt const* cancel) {
@@ -59,7 +62,7 @@ void await_earlier_writers(group_history const& history, storage::write_batch co
 
     std::vector<wanted_keys> written(1);
     auto const on_key = [&](std::string_view key, auto&&...) {
-        if (is_user_key(key)) written.front().keys.emplace_back(key);
+        if (is_user_key(key) || is_row_version(key)) written.front().keys.emplace_back(key);
     };
     auto const on_span = [&](std::string_view from, std::string_view to) {
         written.push_back({{}, key_range(from, to)});
@@ -232,7 +235,12 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
                                  order.reads ? &*order.reads : nullptr,
                                  true,
                                  caller.epoch,
-                                 order.is_stamped};
+                                 order.is_stamped && !has_history()};
+    if (order.is_stamped) {
+        if (shard().epoch() != caller.epoch) throw mvcc::lock_table::leadership_lost();
+        shard().locks().acquire(*caller.owner, group_key(group_key_kind::feed_writers), mvcc::lock_mode::key_share,
+                                mvcc::lock_wait::block);
+    }
     if (group_ != root_group)  // The root group gets each outcome first.
         await_earlier_writers(history_, request.batch, shard().stored().lsn(), node_.limits().patience, caller.cancel);
     if (!order.participants.empty()) {
@@ -250,6 +258,7 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
         if (!caller.mark.empty()) request.batch.erase(caller.mark);
         std::optional<prepared_changes> prepared;
         if (group_ == root_group) prepared.emplace(shard(), request.batch);
+        if (order.is_stamped && !request.is_stamped) add_feed_clock(request.batch);
         lsn = shard().commit(std::move(request));
         if (prepared) prepared->apply();
     };
@@ -277,11 +286,12 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
         stored_record(order.id) || node_.commits().is_forgotten(order.id))
         throw refusal();
     storage::write_batch record;
-    record.put(order.id.record_key(), commit_record{commit_state::prepared, 0, order.participants}.bytes());
+    group_time const wanted_vote = order.is_stamped ? mvcc::unstamped : 0;
+    record.put(order.id.record_key(), commit_record{commit_state::prepared, wanted_vote, order.participants}.bytes());
     mvcc::held_label const label{order.id.held_name(), caller.owner->id() & ~mvcc::local_owner_bit};
     // The outcome gets the time of the change feeds. Readers of that time must wait for it, as those of the rows do.
-    if (std::exchange(request.is_stamped, false))
-        request.batch.put(mvcc::feed_prefix(0, mvcc::feed_part::clock), big_endian(mvcc::unstamped));
+    request.is_stamped = false;
+    if (order.is_stamped) add_feed_clock(request.batch);
     if (order.label)
         shard().locks().impose(*caller.owner, mvcc::held_content_key(order.label->name), mvcc::lock_mode::update);
     constexpr std::size_t most_stored_locks = 8192;
@@ -343,8 +353,11 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
                       commit_record{state, request.commit_time.value_or(0), prepared->participants}.bytes());
             batch.erase(mvcc::held_label_key(name));
             batch.erase(mvcc::held_content_key(name));
-            bool const is_stamped = group_ == root_group && has_feed_keys(batch);
-            around_commit(batch, [&] { shard().commit({std::move(batch), 0, nullptr, true, epoch, is_stamped}); });
+            bool const is_stamped = has_feed_clock(batch);
+            around_commit(batch, [&] {
+                if (is_stamped) add_feed_clock(batch);
+                shard().commit({std::move(batch), 0, nullptr, true, epoch});
+            });
             of_clients.apply();
             claim.remove();
         } catch (error const& failure) {

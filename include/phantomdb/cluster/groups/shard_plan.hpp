@@ -40,7 +40,6 @@ struct wanted_table {
     std::uint32_t table = 0;
     std::map<std::uint32_t, object_rule> rules;  ///< These are for the table and its indexes.
     bool is_hashed = false, is_by_region = false;
-    bool prefers_root = false;  ///< Load is no reason to place it.
 };
 
 struct rebalance_picture {

@@ -47,7 +47,6 @@ shard_planner::shard_planner(rebalance_picture const& picture)
                 demands[family].second += bytes->second;
                 root_bytes_ += bytes->second;
             }
-            if (table.prefers_root) continue;
             demands[family].first += loads_.of_unplaced(object);
             for (std::size_t period = 0; period < root_loads_.size(); ++period)
                 root_loads_[period] += loads_.of_unplaced(object, period);

@@ -1,6 +1,7 @@
 /// @file Shows all Raft groups at one time as the store of a single server, which is what a backup holds.
 #pragma once
 
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/moment_reads.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/single_store.hpp>
@@ -9,20 +10,21 @@
 #include <phantomdb/codec/archive.hpp>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace phantomdb::cluster {
 
 namespace {
 
-/// Reads the records of the system from one snapshot, and the tables and indexes from another.
+/// Reads the records of the system from one snapshot, and the tables, their indexes and their feeds from another.
 class records_and_tables final : public storage::routed_rows, private part_source<storage::database_snapshot> {
 public:
     records_and_tables(storage::database_snapshot records, storage::database_snapshot tables)
         : records_(std::move(records)), tables_(std::move(tables)) {}
 
     std::optional<storage::stored_value> get(std::string_view key) const override {
-        return (is_user_key(key) ? tables_ : records_).get(key);
+        return (is_user_key(key) || is_scattered(key) ? tables_ : records_).get(key);
     }
     void get_many(std::span<std::string_view const> keys,
                   std::span<std::optional<storage::stored_value>> out) const override {
@@ -42,10 +44,14 @@ public:
 
 private:
     void enter(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t) const override {
-        std::string const border = storage::object_prefix(schema::first_user_id);
-        bool const is_table = is_forward ? part.from >= border : part.to.empty() || part.to > border;
-        is_table ? part.limit_to(border, {}) : part.limit_to({}, border);
-        part.enter_store(is_table ? tables_ : records_, is_forward);
+        // The ranges between these keys come from the two snapshots in turn.
+        std::array<std::string, 5> const borders{std::string(), table_feeds_from(), table_feeds_to(),
+                                                 storage::object_prefix(schema::first_user_id), std::string()};
+        std::size_t range = borders.size() - 2;
+        while (range > 0 && (is_forward ? part.from < borders[range] : !part.to.empty() && part.to <= borders[range]))
+            --range;
+        part.limit_to(borders[range], borders[range + 1]);
+        part.enter_store(range % 2 == 1 ? tables_ : records_, is_forward);
     }
 
     storage::database_snapshot const records_, tables_;
@@ -130,7 +136,8 @@ storage::database_snapshot group_snapshot::as_single_store(storage::database_sna
     } catch (not_served_here const&) {
         throw group_node::no_leader(root_group);
     }
-    auto const changes = std::make_shared<storage::write_batch const>(without_groups(node_, time(), records));
+    auto const changes = std::make_shared<storage::write_batch>(without_groups(node_, time(), records));
+    if (auto const clock = feed_clock()) changes->put(feed_clock_key(), clock->value);
     records = snapshot_of(node_.root().shard(), {records, {{root_.lsn(), changes}}, {}, root_.lsn()}, {}, system_keys);
     return root_.through(std::make_shared<records_and_tables const>(std::move(records), self));
 }

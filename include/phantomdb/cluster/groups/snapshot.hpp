@@ -3,7 +3,7 @@
 /// It makes no call until it is read. Each group is *bound* to a position at its first read, which goes to the group's
 /// leader. Later reads use this node's replica if that has come so far, and else any replica.
 ///
-/// The catalog and the other records of the system always come from the root snapshot itself.
+/// The catalog and most other records of the system come from the root snapshot itself. Change feeds need a time.
 #pragma once
 
 #include <phantomdb/cluster/groups/messages.hpp>
@@ -145,6 +145,15 @@ private:
     static std::shared_ptr<fetched_page const> merge_pages(group_span const& span, key_range range, bool is_backward,
                                                            std::vector<std::pair<group_id, row_page>> answers);
 
+    // In snapshot_feeds.ipp: the records of feed_rows.hpp.
+    group_snapshot const& feed_snapshot() const;
+    std::vector<read_result> read_feed_groups(read_request const& request) const;
+    std::shared_ptr<fetched_page const> feed_page(key_range const& range, bool is_forward,
+                                                  std::size_t page_bytes) const;
+    std::optional<storage::stored_value> feed_clock() const;
+    std::optional<storage::stored_value> scattered_row(std::string_view key) const;
+    bool enter_feeds(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t page_bytes) const;
+
     // In snapshot_pieces.ipp.
     bool reads_one_time() const;
     std::shared_ptr<group_map const> map_of_placements(std::uint32_t object) const;
@@ -188,6 +197,8 @@ private:
     mutable cached_rows cache_, older_cache_;
     mutable std::size_t cache_bytes_ = 0;
     mutable std::vector<storage::database_snapshot> column_sources_;
+    mutable std::shared_ptr<group_snapshot const> timed_;  // A reader of the newest state reads feeds through it.
+    mutable std::shared_ptr<fetched_page const> last_feed_page_;
     mutable page_cache first_pages_{node_.limits().pages.cache_bytes};
 };
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/estimates.hpp>
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/shards/row_cache.hpp>
@@ -273,7 +274,9 @@ void group_snapshot::get_many(std::span<std::string_view const> keys,
                               std::span<std::optional<storage::stored_value>> out) const {
     std::vector<std::size_t> wanted;
     for (std::size_t i = 0; i < keys.size(); ++i) {
-        if (reads_root_directly(keys[i])) out[i] = root_.get(keys[i]);
+        if (is_scattered(keys[i])) out[i] = scattered_row(keys[i]);
+        else if (mvcc::is_feed_key(keys[i]) && keys[i] == feed_clock_key()) out[i] = feed_clock();
+        else if (reads_root_directly(keys[i])) out[i] = root_.get(keys[i]);
         else if (!find_cached(keys[i], out[i])) wanted.push_back(i);
     }
     std::ranges::sort(wanted, {}, [&](std::size_t i) { return keys[i]; });
@@ -345,6 +348,7 @@ void group_snapshot::enter(cursor_part<storage::database_snapshot>& part, bool i
     group_span const& span =
         is_forward ? without_shards.span_of(part.from) : without_shards.spans_in({}, part.to).back();
     part.limit_to(span.from, span.to);
+    if (mvcc::is_feed_key(span.from) && enter_feeds(part, is_forward, page_bytes)) return;
     if (reads_root_directly(span.from)) return part.enter_store(root_, is_forward);
     // The chunks of a large value change only with its row, which the attempt has recorded.
     if (mode_ == read_mode::attempt && !codec::is_chunk_key(part.from)) throw mvcc::statement_restart();
@@ -432,6 +436,10 @@ std::unique_ptr<storage::column_cursor> group_snapshot::columns(storage::column_
 std::uint64_t group_snapshot::count(std::string_view from, std::string_view to) const {
     auto const map = node_.map();
     std::uint64_t total = 0;
+    if (mvcc::is_feed_key(from) && from >= table_feeds_from() && !to.empty() && to <= table_feeds_to()) {
+        for (group_id const group : map->feed_groups())
+            total += group == root_group ? 0 : node_.estimates().count(group, key_range(from, to));
+    }
     for (group_span const& span : map->spans_in(from, to)) {
         key_range const range(std::max<std::string_view>(from, span.from), nearer_end(to, span.to));
         for (auto const& [group, request] : requests_for(span, range.first, range.second))

@@ -40,6 +40,10 @@ public:
     /// Commits one part in each group, all at once.
     void commit_parts(mvcc::local_transaction& owner, std::map<group_id, storage::write_batch> const& parts);
 
+    /// Leaves a write to the commit itself, although the blocks could have it.
+    void leave_unstaged(std::string_view key, std::optional<std::string_view> value) {
+        value ? unstaged_.put(key, *value) : unstaged_.erase(key);
+    }
     /// Returns the writes that are not staged.
     storage::write_batch unstaged_batch(mvcc::own_writes const& writes, bool& is_stamped);
     /// Puts the commit record into the empty parts of `commit`. Returns false if its map has a staged key elsewhere.
@@ -56,7 +60,7 @@ private:
     std::map<std::uint32_t, std::optional<object_rule>> rules_;
     std::set<shard_claim> shards_;
     std::set<group_id> groups_;
-    storage::write_batch record_;
+    storage::write_batch record_, unstaged_;
 };
 
 /// Works as `shard.hold` does, but stores locks on whole shards instead of the row locks, which may be millions. The

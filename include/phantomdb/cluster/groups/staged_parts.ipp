@@ -1,6 +1,7 @@
 /// @file Stages the writes of a large `distributed_transaction` in the groups that own them.
 #pragma once
 
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/part.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
@@ -37,6 +38,15 @@ std::shared_ptr<group_map const> map_with_writes(std::shared_ptr<group_map const
     return changes.empty() ? std::move(committed) : map_after(*committed, changes);
 }
 
+/// Returns a key whose group can store a new record of a table's feed.
+std::string key_beside_feed_row(group_map const& map, mvcc::own_writes const& writes, std::string_view key) {
+    if (auto row = likely_row_key(map, key)) return *std::move(row);
+    std::uint32_t const table = table_of_feed_key(key);
+    auto cursor = writes->cursor();
+    cursor.seek(storage::object_prefix(table));
+    return std::string(cursor.valid() && storage::object_of(cursor.key()) == table ? cursor.key() : key);
+}
+
 }  // namespace
 
 // ---- the transaction's steps ----
@@ -49,6 +59,11 @@ void distributed_transaction::stage(owner_type& owner, mvcc::own_writes const& w
     mvcc::interrupt const* const cancel = owner.options().cancel;
     staged_ = std::make_shared<staged_parts>(node_, owner.random_number() >> 1, cancel);
 
+    auto const map = map_with_writes(node_.map(), writes);
+    auto const group_of = [&](std::string_view key) {
+        auto const group = staged_->pinned_group(key);
+        return group ? *group : pin_staged_key(owner, writes, key);
+    };
     std::uint64_t const part_bytes = std::min(std::uint64_t{1} << 20, owner.spill_account()->most_memory_bytes.load());
     staged_->writer().stage(writes, part_bytes, [&](storage::write_batch const& part) {
         if (cancel != nullptr) cancel->check();
@@ -57,8 +72,10 @@ void distributed_transaction::stage(owner_type& owner, mvcc::own_writes const& w
             std::map<group_id, std::string> blocks;
             while (!block.empty()) {
                 storage::entry_block::entry const item = storage::entry_block::take(block);
-                auto const group = staged_->pinned_group(item.key);
-                storage::entry_block::append(blocks[group ? *group : pin_staged_key(owner, writes, item.key)], item);
+                if (!is_scattered(item.key)) storage::entry_block::append(blocks[group_of(item.key)], item);
+                else if (item.mark == mvcc::erased_mark) staged_->leave_unstaged(item.key, std::nullopt);
+                else if (replaces_scattered(item.key, item.value)) staged_->leave_unstaged(item.key, item.value);
+                else storage::entry_block::append(blocks[group_of(key_beside_feed_row(*map, writes, item.key))], item);
             }
             for (auto const& [group, entries] : blocks) parts[group].put(block_key, entries);
         };
@@ -163,7 +180,7 @@ storage::write_batch staged_parts::unstaged_batch(mvcc::own_writes const& writes
     storage::write_batch batch = writer_.final_batch(writes, is_stamped);
     if (mvcc::staging::role_of(batch) != mvcc::staging::batch_role::commit_record) return batch;
     record_.put(batch.first_key(), batch.first_value());
-    return storage::write_batch::from_bytes(batch.bytes().substr(record_.bytes().size()));
+    return storage::write_batch::from_bytes(batch.bytes().substr(record_.bytes().size()) + unstaged_.bytes());
 }
 
 bool staged_parts::add_records(divided_commit& commit) const {

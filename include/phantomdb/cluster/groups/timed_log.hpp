@@ -3,13 +3,17 @@
 
 #include <phantomdb/cluster/groups/commit_record.hpp>
 #include <phantomdb/cluster/groups/keys.hpp>
+#include <phantomdb/cluster/groups/stamp_rounds.hpp>
+#include <phantomdb/cluster/groups/stamped_entry.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/storage/any_log.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
+#include <algorithm>
 #include <atomic>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,17 +43,39 @@ public:
 
     std::shared_ptr<node_time> const& time() const { return time_; }
 
+    /// From now on, the oracle gives the commits that write change feeds their times. Only the first call counts.
+    void stamp_by(group_id group, call_surroundings& around, stamp_rounds::time_request issue) {
+        std::lock_guard const hold(mutex_);
+        is_root_ = group == root_group;
+        if (!rounds_.is_started()) rounds_.start(around, std::move(issue));
+    }
+    void await_turn() { rounds_.await_turn(mutex_); }
+
     /// Raises the time. Returns the last entry of `epoch` that may have a lower one, or 0 if there is none.
     storage::lsn_type close_below(group_time time, std::uint64_t epoch) {
         time_->raise(time);
-        std::lock_guard const hold(mutex_);
+        std::unique_lock hold(mutex_);
+        rounds_.await_release(hold);
+        closed_ = std::max(closed_, time);
         return epoch == epoch_ ? last_ : 0;
     }
 
-    /// An entry gets the time only if that differs from the time of the entry before it.
+    /// An entry gets the time only if that differs from the time of the entry before it. Returns 0 if the caller must
+    /// call `await_turn` and try again.
     storage::lsn_type append(storage::log_kind& log, std::string_view payload, std::uint64_t epoch) {
         std::lock_guard const hold(mutex_);
-        group_time const now = time_->now();
+        group_time now = time_->now();
+        auto entry = rounds_.is_started() ? stamped_entry::of(payload) : std::nullopt;
+        std::optional<group_time> commit_time = entry ? entry->decided_time() : std::nullopt;
+        if (entry ? !commit_time : wants_own_vote(payload)) {
+            if (entry && is_root_ && entry->is_staged()) throw staged_before_groups();
+            commit_time = rounds_.take(std::max(logged_, closed_), !entry);
+            if (!commit_time) return 0;
+            now = std::max(*commit_time, logged_);
+        } else if (rounds_.holds_others()) {
+            return 0;
+        }
+        if (entry) payload = entry->stamp(commit_time.value_or(now), now);
         bool const is_logged = now == (epoch == epoch_ ? logged_ : 0);
         storage::lsn_type const lsn =
             is_logged && !prepares(payload) ? log.append(payload, epoch) : log.append(stamped(payload, now), epoch);
@@ -63,6 +89,18 @@ private:
         std::string_view key, value;
         return take_first_put(payload, key, value) && has_kind(key, group_key_kind::commit_record) &&
                value.starts_with(static_cast<char>(commit_state::prepared));
+    }
+    /// The greatest vote becomes the commit time, so the votes of a commit that writes change feeds must be unique.
+    static bool wants_own_vote(std::string_view payload) {
+        std::string_view key, value;
+        return prepares(payload) && take_first_put(payload, key, value) &&
+               mvcc::load_big_endian<group_time>(value, commit_record::time_offset) == mvcc::unstamped;
+    }
+    /// The oracle could not commit its bound while a staged commit of its own group waits for a time.
+    static error staged_before_groups() {
+        return error(errc::serialization_failure,
+                     "could not serialize access, because the cluster got Raft groups during the commit")
+            .with_hint("Run the transaction again.");
     }
     /// Removes the first change from `rest`, and returns whether it is a put.
     static bool take_first_put(std::string_view& rest, std::string_view& key, std::string_view& value) {
@@ -89,7 +127,10 @@ private:
 
     std::shared_ptr<node_time> const time_;
     std::mutex mutex_;
-    std::uint64_t epoch_ = 0;  // The other two are of the last entry that this node has proposed.
+    stamp_rounds rounds_;
+    bool is_root_ = false;
+    group_time closed_ = 0;    // This is the latest snapshot that the group has served.
+    std::uint64_t epoch_ = 0;  // The next two are of the last entry that this node has proposed.
     group_time logged_ = 0;
     storage::lsn_type last_ = 0;
 };
@@ -104,7 +145,10 @@ public:
         return times_->append(*log_, payload, epoch);
     }
 
-    void await_turn(epoch_type epoch) override { log_->await_turn(epoch); }
+    void await_turn(epoch_type epoch) override {
+        log_->await_turn(epoch);
+        times_->await_turn();
+    }
     void wait_durable(storage::lsn_type lsn, epoch_type epoch) override { log_->wait_durable(lsn, epoch); }
     void wait_written(storage::lsn_type lsn, epoch_type epoch) override { log_->wait_written(lsn, epoch); }
     bool is_refused(storage::lsn_type lsn) const override { return log_->is_refused(lsn); }

@@ -77,7 +77,8 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
     divided_commit commit;
     commit.changes = metadata_changes::of(batch);
     commit.is_stamped = is_stamped;
-    if (commit.changes.changes_map || commit.changes.defines) lock_metadata(owner, commit, batch);
+    bool has_locked_map = commit.changes.changes_map || commit.changes.defines;
+    if (has_locked_map) lock_metadata(owner, commit, batch);
     for (std::optional<std::chrono::milliseconds> until;; await_move(until)) {
         cluster_metadata const metadata = node_.root().history().metadata();
         commit.before = commit.after = metadata.map;
@@ -93,6 +94,13 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
         }
         commit.add(batch);
         commit.add_ownership();
+        commit.is_stamped |= commit.erases_feeds_everywhere;
+        if (commit.erases_feeds_everywhere && !std::exchange(has_locked_map, true)) {
+            lock_in(owner, root_group, {group_key(group_key_kind::schema_version), mvcc::lock_mode::key_share},
+                    mvcc::lock_wait::block);
+            node_.root().catch_up();
+            continue;
+        }
         // A group that becomes ready gets the version that the others have.
         std::vector<group_id> const were_ready = commit.before->ready_groups();
         std::string const version = big_endian(metadata.schema_version + (commit.changes.defines ? 1 : 0));
@@ -145,7 +153,7 @@ std::map<group_id, commit_order> distributed_transaction::orders_of(owner_type& 
         }
         order.locks.identity.id = id_;
         order.locks.timeout_ms = owner.options().lock_timeout.count;
-        order.is_stamped = commit.is_stamped && group == root_group;
+        order.is_stamped = commit.is_stamped;
         order.leaves_catalog_to_leader = leaves_catalog_;
     }
     return orders;
@@ -164,11 +172,6 @@ storage::lsn_type distributed_transaction::commit(owner_type& owner, mvcc::own_w
     else if (writes) batch = mvcc::staging::whole_batch(writes, is_stamped);
     divided_commit commit = divide(owner, std::move(batch), is_stamped);
     std::map<group_id, commit_order> orders = orders_of(owner, commit, reads);
-    if (is_stamped) {
-        // A change feed gets its time with the outcome, and these times must rise with those of the commits.
-        mvcc::lock_mode const mode = orders.size() > 1 ? mvcc::lock_mode::update : mvcc::lock_mode::key_share;
-        lock_in(owner, root_group, {group_key(group_key_kind::feed_order), mode}, mvcc::lock_wait::block);
-    }
     // The new owner's commits of a key must have later times than those of the old owner.
     if (commit.hands_over()) node_.times().issue();
 
@@ -188,7 +191,9 @@ storage::lsn_type distributed_transaction::commit_orders(owner_type& owner, std:
         participants.push_back(group);
         contacts.push_back(contact(owner, group));
     }
-    if (participants.size() == 1) {
+    // The oracle could not commit its bound while a staged commit of its own group waits for a time.
+    bool const needs_prepare = staged_ != nullptr && orders.contains(root_group) && orders.at(root_group).is_stamped;
+    if (participants.size() == 1 && !needs_prepare) {
         commit_result const result = contacts.front().commit(std::move(orders.begin()->second));
         if (result.status != order_status::done) throw moved_during_commit();
         ++node_.counters().one_group_commits;
@@ -278,8 +283,7 @@ bool distributed_transaction::commit_attempt(owner_type& owner, group_id group, 
     divided_commit commit;
     commit.before = commit.after = group_snapshot::of(owner.snapshot())->map();
     commit.add(mvcc::staging::whole_batch(owner.untracked_view().own(), commit.is_stamped));
-    if (commit.parts.size() != 1 || !commit.parts.contains(group) || (commit.is_stamped && node_.is_active()))
-        return false;
+    if (commit.parts.size() != 1 || !commit.parts.contains(group)) return false;
     divided_commit::part& part = commit.parts.begin()->second;
     commit_order order;
     order.locks = std::move(locks);

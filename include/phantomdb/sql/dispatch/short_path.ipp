@@ -6,6 +6,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/dispatch/short_path.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/table/feed/tallies.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
 #include <algorithm>
@@ -74,9 +75,9 @@ bool writes_by_key(compiled_query const& query) {
                 view.list(relation.expressions).size() > most_rows * relation.width);
     };
     auto const checks_by_scans = [](exec::table_binding const& table) {
-        return table.layout->table->feed.is_on() || std::ranges::any_of(table.layout->indexes, [](auto const& index) {
-                   return index.checked_apart || index.has_method();
-               });
+        return exec::keeps_tallies(*table.layout->table) ||
+               std::ranges::any_of(table.layout->indexes,
+                                   [](auto const& index) { return index.checked_apart || index.has_method(); });
     };
     return std::ranges::none_of(view.relations, has_many_rows) && std::ranges::none_of(query.tables, checks_by_scans);
 }
@@ -139,9 +140,11 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
         !session.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
     bool attempts = best == short_path::attempt && is_alone && commits_at_once(session) &&
                     (has_groups || session.shared.replica->leader_takes_group_calls());
-    if (attempts && !has_groups) {  // Row numbers then come from the leader's counters, which an attempt cannot use.
-        attempts = std::ranges::all_of(query.tables,
-                                       [](auto const& table) { return table.layout->table->primary_key() != nullptr; });
+    if (attempts && !has_groups) {
+        // Row numbers then come from the leader's counters, and writers trim feeds. An attempt can do neither.
+        attempts = std::ranges::all_of(query.tables, [](auto const& table) {
+            return table.layout->table->primary_key() != nullptr && !table.layout->table->feed.is_on();
+        });
     }
     if (attempts && query.skipped_attempts > 0) {
         --query.skipped_attempts;

@@ -9,7 +9,6 @@
 
 #include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
-#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/schema/reservable.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
@@ -30,7 +29,7 @@ public:
     reply_builder(session_core& session, change_request const& request)
         : session_(session),
           request_(request),
-          catalog_(take_view(session, view_)),
+          catalog_(take_feed_view(session.shared.engine, view_)),
           restores_(exec::restore_history::of(view_)),
           formats_(portable_formats(session.settings.active().formats)),
           enough_bytes_(std::clamp<std::size_t>(request.reply_bytes, 1, usual_reply_bytes)) {
@@ -60,16 +59,6 @@ private:
         std::string kinds;
         std::optional<std::uint32_t> place{};  // in `reply_.tables`
     };
-
-    /// A copy needs the rows, their versions and the position of the feeds as of one moment.
-    static exec::stored_catalog::shared take_view(session_core& session, exec::sql_view& view) {
-        exec::stored_catalog::shared catalog;
-        mvcc::take_consistent_snapshot([&] {
-            catalog = session.shared.catalog.pair_with_snapshot(nullptr, [&] { view = session.shared.engine.view(); });
-            return view.base();
-        });
-        return catalog;
-    }
 
     void find_tables() {
         auto const database = catalog_->database(session_.database);

@@ -31,7 +31,7 @@ slot_decoder::slot_decoder(session_core& session, active_slot const& slot, logic
 
 std::vector<logical_message> slot_decoder::read(decoding_limits limits) {
     exec::sql_view view;
-    auto catalog = session_.shared.catalog.pair_with_snapshot(nullptr, [&] { view = session_.shared.engine.view(); });
+    auto catalog = take_feed_view(session_.shared.engine, view);
     slot_.confirmed(view);
     end_ = exec::end_lsn(view);
     limits.lsn = std::min(limits.lsn, end_);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/schema_history.hpp>
 #include <phantomdb/sql/replication/slot_limits.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
@@ -82,7 +83,8 @@ std::vector<slot_status> measure_slots(instance::shared_state& shared) {
     feed_meter& meter = shared.slots.meter;
     std::lock_guard const hold(meter.mutex);
     exec::sql_view view;
-    auto const catalog = shared.catalog.pair_with_snapshot(nullptr, [&] { view = shared.engine.view(); });
+    if (exec::stored_slots(shared.engine.view()).empty()) return {};
+    auto const catalog = take_feed_view(shared.engine, view);
     extend_meter(meter, view, catalog, exec::slot_horizon(view));
     std::int64_t const limit_mb = shared.configuration.number("max_slot_wal_keep_size");
     std::vector<slot_status> slots;

@@ -3,7 +3,7 @@
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/codec/archive.hpp>
-#include <phantomdb/mvcc/group_rows.hpp>
+#include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
 
 #include <fmt/format.h>
@@ -176,11 +176,7 @@ exported_snapshot create_slot(session_core& session, std::string const& name, st
     active_slot const claim(session, name);
     exported_snapshot start;
     start.database = session.database;
-    mvcc::take_consistent_snapshot([&] {
-        start.catalog =
-            session.shared.catalog.pair_with_snapshot(nullptr, [&] { start.view = session.shared.engine.view(); });
-        return start.view.base();
-    });
+    start.catalog = take_feed_view(session.shared.engine, start.view);
     commit_new_slot(session, transaction, name, {session.database, exec::end_lsn(start.view), is_temporary});
     return start;
 }

@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/shards/feed_keeper.hpp>
 #include <phantomdb/sql/shards/group_commands.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
 #include <phantomdb/sql/shards/object_rules.hpp>
@@ -193,6 +194,7 @@ void reset_lost_group_shard(session_core& session, std::uint64_t number) {
         shard.destination = cluster::root_group;
         edit.put_changed(shard);
     }
+    give_up_feeds(session.shared, *session.transaction(), group);
     session.transaction()->erase(cluster::group_record_key(group));
 }
 

@@ -10,6 +10,7 @@
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/feed_keeper.hpp>
 #include <phantomdb/sql/shards/group_steward.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
 
@@ -160,6 +161,10 @@ void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_m
         cluster::group_facts& facts = picture.facts[group];
         bool const is_lost = cluster::health_of(root, record, facts) == cluster::group_health::lost;
         if (is_lost) picture.groups.at(group).is_surplus = true;  // It would make all DDL fail.
+        if (record.is_ready && !is_lost && !map.is_drained(group)) {
+            emptied_.erase(group);  // Snapshots read its change feeds until it is drained.
+            continue;
+        }
         if (!record.is_surplus || !is_unused(group)) continue;
         facts.is_unused = is_lost || !record.is_ready ||
                           (facts.has_leader && !keeps_commit_records(shared_.replicated->groups(), group));
@@ -209,7 +214,9 @@ void group_steward::commit(cluster::group_records const& before, cluster::group_
         }
     }
     for (auto const& [group, record] : before) {
-        if (!after.contains(group)) transaction.erase(cluster::group_record_key(group));
+        if (after.contains(group)) continue;
+        give_up_feeds(shared_, transaction, group);  // Unless the group is lost, it is drained and this does nothing.
+        transaction.erase(cluster::group_record_key(group));
     }
     for (auto const& [group, record] : after) {
         auto const old = before.find(group);

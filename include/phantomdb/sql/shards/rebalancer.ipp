@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/group_plan.hpp>
 #include <phantomdb/cluster/groups/mover.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/shards/feed_keeper.hpp>
 #include <phantomdb/sql/shards/group_steward.hpp>
 #include <phantomdb/sql/shards/rebalancer.hpp>
 #include <phantomdb/sql/shards/shard_meter.hpp>
@@ -30,19 +31,21 @@ public:
           period_(std::min<milliseconds>(
               longest_period, 20 * milliseconds(shared_.configuration.number("phantomdb.election_timeout")))),
           meter_(node_),
-          mover_(node_, {}, [this](std::uint64_t bytes) { follow_progress(bytes); }) {}
+          mover_(node_, {}, [this](std::uint64_t bytes) { follow_progress(bytes); }),
+          feeds_(shared_, [this](std::string text) { log(std::move(text)); }) {}
 
-    /// Returns true if it has changed the map.
+    /// Returns true if it has changed the map, or has more to do.
     bool round(cluster::group_picture const& root) {
         require_term();
         // A cluster that never had groups, and cannot gain by them, measures nothing.
         if (!follow_cluster(root) && !node_.is_active()) return false;
         if (node_.is_active()) recover();
+        bool const is_draining = node_.is_active() && feeds_.round();
         storage::lsn_type const position = node_.root().history().position();  // It comes before the catalog.
         follow_catalog();
         if (clock::now() >= period_end_) end_period();
         has_news_ |= expire(blocked_until_, picture_.blocked_families);
-        if (!std::exchange(has_news_, false)) return false;
+        if (!std::exchange(has_news_, false)) return is_draining;
 
         meter_.measure(picture_, picture_.groups_goal == 0U && !picture_.periods.empty());
         cluster::rebalance_plan plan = cluster::plan_shards(picture_);
@@ -53,7 +56,7 @@ public:
         }
         if (!plan.step) {
             picture_.is_balancing = false;
-            return false;
+            return is_draining;
         }
         plan.step->change.position = position;
         carry_out(*plan.step);
@@ -190,6 +193,7 @@ private:
     clock::time_point const started_at_ = clock::now();
     shard_meter meter_;
     cluster::shard_mover mover_;
+    feed_keeper feeds_;
 
     cluster::rebalance_picture picture_;
     std::uint64_t catalog_version_ = 0;

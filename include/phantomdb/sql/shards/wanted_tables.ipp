@@ -57,7 +57,6 @@ std::vector<cluster::wanted_table> wanted_tables(schema::catalog const& catalog,
         }
         wanted.is_hashed = table->shards_by_hash;
         wanted.is_by_region = table->place == schema::table_place::by_region;
-        wanted.prefers_root = table->feed.is_on();  // Its commits would take turns, and all need two phases.
     }
     return tables;
 }

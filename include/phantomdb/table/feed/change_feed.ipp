@@ -3,6 +3,7 @@
 
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
+#include <phantomdb/table/feed/feed_expiry.hpp>
 #include <phantomdb/table/feed/feed_reader.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
 #include <phantomdb/table/feed/tallies.hpp>
@@ -21,13 +22,17 @@ inline void erase_feed_part(sql_transaction& transaction, schema::object_id tabl
 
 inline std::string feed_value(change_kind kind, change_source const& source, std::string_view before = {},
                               std::string_view after = {}, std::string_view tallies = {}) {
+    constexpr std::size_t most_length_bytes = 5;
     int flags = tallies.empty() ? 0 : change_has_tallies;
     if (source.merges > 0) flags |= change_is_merge | (source.merges - 1) << further_merges_shift;
-    std::string value{static_cast<char>(kind), static_cast<char>(flags)};
+    std::string value;
+    value.reserve(2 + change_version::bytes + 2 * most_length_bytes + tallies.size() + before.size() + after.size());
+    (value += static_cast<char>(kind)) += static_cast<char>(flags);
     source.version.append_to(value);
     if (!tallies.empty()) codec::append_bytes(value, tallies);
     codec::append_bytes(value, before);
-    return value += after;
+    value += after;
+    return value;
 }
 
 inline std::string truncation_value(std::uint8_t options, change_source const& source, std::string_view table_id = {}) {
@@ -186,7 +191,7 @@ inline void put_partitioned_truncation(sql_transaction& transaction, schema::tab
 inline void put_erasure(sql_transaction& transaction, schema::table_descriptor const& table, change_kind kind,
                         change_version const& version, std::string_view key_row) {
     if (table.feed.keep_seconds == 0) return;
-    trim(transaction, table, mvcc::feed_part::erasures);
+    if (transaction.groups() == nullptr) trim(transaction, table, mvcc::feed_part::erasures);
     put_change(transaction, table.id, transaction.next_change_number(), feed_value(kind, {version}, key_row),
                mvcc::feed_part::erasures);
 }
@@ -268,7 +273,26 @@ void restart_feed(sql_transaction& transaction, schema::table_descriptor const& 
 }
 
 void trim_feed(sql_transaction& transaction, schema::table_descriptor const& table) {
-    if (table.feed.keep_seconds != 0) detail::trim(transaction, table, mvcc::feed_part::changes);
+    if (table.feed.keep_seconds != 0 && transaction.groups() == nullptr)
+        detail::trim(transaction, table, mvcc::feed_part::changes);
+}
+
+void expire_changes(sql_transaction& transaction, schema::table_descriptor const& table) {
+    if (table.feed.keep_seconds == 0) return;
+    detail::trim(transaction, table, mvcc::feed_part::changes);
+    if (table.feed.keeps_versions) detail::trim(transaction, table, mvcc::feed_part::erasures);
+}
+
+void give_up_changes(sql_transaction& transaction, schema::table_descriptor const& table, mvcc::commit_time time) {
+    if (table.feed.keep_seconds == 0) return;
+    for (mvcc::feed_part const part : {mvcc::feed_part::changes, mvcc::feed_part::erasures}) {
+        std::string const first = mvcc::feed_prefix(table.id, part);
+        std::string start = feed_key_at(table.id, part, time);
+        mvcc::append_big_endian(start, std::uint32_t{UINT32_MAX});
+        transaction.lock(first);
+        transaction.erase_span(first, start);
+        transaction.put(start, detail::feed_value(change_kind::start, {}));
+    }
 }
 
 void change_feed_records(sql_transaction& transaction, schema::table_descriptor const* before,

@@ -1,8 +1,10 @@
 /// @file Replays a cluster's WAL archive into one store.
 ///
 /// Each change counts only if its group owned the key then, so moving a shard changes nothing in the restored store.
+/// The records of change feeds come from all groups, and their erasures from the root group.
 #pragma once
 
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/single_store.hpp>
 #include <phantomdb/instance/archive/groups/folder.hpp>
@@ -42,11 +44,33 @@ backup_origin read_backup_origin(std::string const& file) {
 class owned_writer {
 public:
     owned_writer(storage::database_store& store, merged_log const& log)
-        : store_(store), log_(log), lsn_(store.applied()) {}
+        : store_(store), log_(log), lsn_(store.applied()), feed_time_(mvcc::newest_commit_time(store.snapshot())) {}
 
-    void apply(group_id group, storage::write_batch const& batch) {
+    /// `outcome` is the record of a commit in several groups, or null.
+    void apply(group_id group, storage::write_batch const& batch, cluster::commit_record const* outcome = nullptr) {
+        std::optional<storage::database_snapshot> earlier;
+        // An outcome may be replayed after a later version from another group, and a drain may repeat an old one.
+        auto const is_outdated = [&](std::string_view key, std::string_view value) {
+            if (outcome == nullptr || !cluster::is_row_version(key)) return false;
+            if (group == cluster::root_group && cluster::replaces_scattered(key, value)) return false;
+            if (!earlier) {
+                flush();  // The batch may have erased the versions.
+                store_.publish(lsn_);
+                earlier = store_.snapshot();
+            }
+            auto const stored = earlier->get(key);
+            return stored && stored->value > value;
+        };
         auto const put = [&](std::string_view key, std::string_view value) {
-            if (log_.owns(group, key)) pending_.put(key, value);
+            if (key == cluster::feed_clock_key()) {
+                feed_time_ =
+                    std::max(feed_time_, outcome != nullptr ? outcome->time : mvcc::load_big_endian<group_time>(value));
+                pending_.put(key, cluster::big_endian(feed_time_));
+            } else if (cluster::is_scattered(key)) {
+                if (!is_outdated(key, value)) pending_.put(key, value);
+                if (mvcc::is_keyed_by_time(key))
+                    feed_time_ = std::max(feed_time_, mvcc::load_big_endian<group_time>(key, mvcc::feed_prefix_bytes));
+            } else if (log_.owns(group, key)) pending_.put(key, value);
             else if (is_prepared_part(key)) pending_.put(part_key(key, group), value);
         };
         auto const erase = [&](std::string_view key) {
@@ -140,6 +164,7 @@ private:
     storage::database_store& store_;
     merged_log const& log_;
     storage::lsn_type lsn_;
+    mvcc::commit_time feed_time_;
     storage::write_batch pending_;
     std::size_t unsaved_bytes_ = 0;
 };
@@ -167,7 +192,7 @@ public:
         while (archived_entry const* const entry = log.next()) {
             log.report(progress);
             if (entry->what != archived_entry::kind::commit || entry->committed_at >= point_.end) continue;
-            writer.apply(entry->group, entry->batch);
+            writer.apply(entry->group, entry->batch, outcome_of(*entry));
             if (entry->begins_staged) apply_merges(*entry, writer);
             if (entry->has_visible_writes) reached_ = std::max(reached_, entry->mark.value_or(reached_));
         }
@@ -178,6 +203,10 @@ public:
 
 private:
     static error changed_archive() { return error(errc::data_corrupted, "the archive has changed while it was read"); }
+
+    static cluster::commit_record const* outcome_of(archived_entry const& entry) {
+        return entry.record ? &entry.record->second : nullptr;
+    }
 
     /// The blocks of a staged commit may precede the backup, but its merges follow its record and repeat all of its
     /// writes. They are applied at once, because the group may no longer own the keys when it merges them.
@@ -194,7 +223,7 @@ private:
             batch_change const first = batch_change::take(rest);
             if (first.what != batch_change::kind::erase || !first.key.starts_with(blocks)) continue;
             auto const merge = storage::write_batch::from_bytes(std::string(reader.batch()));
-            writer.apply(commit.group, merge);
+            writer.apply(commit.group, merge, outcome_of(commit));
             merge.for_each([](auto, auto) {}, [&](std::string_view key) { is_merged |= key == record; },
                            [](auto, auto) {});
         }
