@@ -13,7 +13,7 @@
 # replication.growing         a server or a backup becomes a cluster, online and at a start, with kills; defaults of new clusters.
 # replication.group_transactions   transactions, snapshots and DDL over several Raft groups, through kills; calls of a write.
 # replication.group_features   large and prepared transactions, backups, subscriptions and maintenance with several groups.
-# replication.group_feeds     change feeds in all Raft groups, through moves, kills and restores; their expiry.
+# replication.group_feeds     change feeds and transaction outcomes in all Raft groups, through moves, kills and restores.
 # replication.rebalancing     shards move between Raft groups under load and through kills; old shards convert.
 # replication.group_placement      which Raft groups exist, where their replicas are, and where new tables go.
 # replication.group_queries   queries over Raft groups answer as a single server; their calls; alerts about groups.

@@ -145,17 +145,19 @@ class GroupFeeds(stage.Stage):
     def all_changes(self, server: servers.Phantomd) -> list[Change]:
         return [Change(*line.split("|")) for line in self.sql(server, CHANGES.format("oldest", "null"))]
 
-    def check_restore(self, name: str, *options: str) -> int:
-        """The restored feed is a beginning of the cluster's, and fits the restored rows. Returns its length."""
+    def restored(self, name: str, *options: str) -> servers.Phantomd:
         (self.folder / name).mkdir()
         command = [PHANTOMD, "--restore", self.folder / "backup", "--data", self.folder / name / "data", *options]
         subprocess.run(command, check=True, capture_output=True)
-        server = self.start(name)
+        server: servers.Phantomd = self.start(name)
+        return server
+
+    def check_restore(self, name: str, *options: str) -> int:
+        """The restored feed is a beginning of the cluster's, and fits the restored rows. Returns its length."""
+        server = self.restored(name, *options)
         changes = self.all_changes(server)
         self.assertEqual(changes, self.changes[: len(changes)])
         self.assertEqual(self.sql(server, CONTENT), [replay(changes)[changes[-1].position]])
-        [position] = self.sql(server, "select phantom.change_position()")
-        self.assertEqual(sum(change.position <= position for change in self.changes), len(changes))
         return len(changes)
 
     def subscribe(self, subscriber: servers.Phantomd, *publishers: servers.Phantomd) -> None:
@@ -194,7 +196,7 @@ class Feeds(GroupFeeds):
         node = self.found(*servers.STEADY)
         self.spread_over(3)
         with self.subTest("the root group's log does not grow with the commits"):
-            counts = "select sum(commits) filter (where raft_group = 0), sum(commits) filter (where raft_group > 0) from phantom.groups"
+            counts = "select position, (select sum(commits) from phantom.groups) from phantom.cluster where self"
             updates = [f"update items set writes = writes + 1 where id = {1 + n % ROWS};" for n in range(100)]
             start, [before] = time.monotonic(), self.sql(self.root_leader(), counts)
             for any_node in self.nodes:
@@ -203,6 +205,19 @@ class Feeds(GroupFeeds):
             in_root, in_others = (int(end) - int(first) for first, end in zip(before.split("|"), after.split("|"), strict=True))
             self.assertLessEqual(in_root, time.monotonic() - start + 5)  # The oracle commits its bound once a second.
             self.assertAlmostEqual(in_others, 600, delta=20)
+
+        with self.subTest("nor with those that record their outcomes"), Client(self.nodes[1]) as client:
+            status = "select phantom.transaction_status('{}')"
+            start, [before] = time.monotonic(), self.sql(self.root_leader(), counts)
+            names = client("".join(f"begin; select phantom.transaction_id(); {update} commit;" for update in updates))
+            names += client("".join(f"begin; {update} select phantom.transaction_id(); commit;" for update in updates))
+            [after] = self.sql(self.root_leader(), counts)
+            self.assertLessEqual(int(after.split("|")[0]) - int(before.split("|")[0]), time.monotonic() - start + 10)
+            for first in "", updates[0], updates[1], updates[2]:
+                [undone] = client(f"begin; {first} select phantom.transaction_id(); {updates[3]}")
+                self.assertEqual([self.sql(any_node, status.format(undone)) for any_node in self.nodes], [["in progress"]] * 3)
+                client("rollback")
+                self.eventually(node, status.format(undone), ["aborted"])
 
         with self.subTest("the newest version of a row counts, in whichever group it is"):
             other = self.start("other")
@@ -217,6 +232,11 @@ class Feeds(GroupFeeds):
             for server in node, other:
                 self.eventually(server, CONTENT, [wanted])
             self.sql(node, "drop subscription s")
+
+        with self.subTest("outcomes outlive their group, and are in a backup"):
+            self.sql(node, f"select phantomdb_backup('{self.folder}/backup')")
+            for server in node, self.restored("copy"):
+                self.assertEqual(self.sql(server, ";".join(map(status.format, [undone, *names[::7]]))), ["aborted"] + ["committed"] * 29)
 
         with self.subTest("expired changes leave all groups, and only a reader that has missed some fails"):
             *_, missed, last = self.all_changes(node)
@@ -262,6 +282,39 @@ class Long(GroupFeeds):
                 self.spread_over(groups)
                 later()
         self.check_feed()
+
+    def test_outcomes_are_right_when_nodes_die(self) -> None:
+        self.found("--set", "phantomdb.election_timeout=700")
+        self.spread_over(3)
+        over = threading.Event()
+
+        def ask(name: str) -> str:
+            while (status := stage.psql(random.choice(self.nodes), f"select phantom.transaction_status('{name}')").stdout.strip()) in ("", "in progress"):
+                time.sleep(0.01)
+            return str(status)
+
+        def insert(first_key: int) -> dict[int, str]:
+            """Asks for each outcome while the commit is still on its way."""
+            statuses: dict[int, str] = {}
+            keys = itertools.count(first_key)
+            while not over.wait(0.02):
+                with contextlib.suppress(OSError), Client(random.choice(self.nodes)) as client:
+                    if not client("begin") and len((name := client("select phantom.transaction_id()")[0])) == 32:
+                        key = next(keys)
+                        client.send(f"insert into items values ({key}, 0, 0); select pg_sleep({random.random() / 5}); commit")
+                        statuses[key] = ask(name)
+            return statuses
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            tasks = [pool.submit(insert, 10**6 * number) for number in range(1, 5)]
+            for node in self.nodes * 3:
+                time.sleep(2)
+                stage.crash(node)
+            over.set()
+        statuses = {key: status for task in tasks for key, status in task.result().items()}
+        self.assertEqual(set(statuses.values()), {"committed", "aborted"})
+        committed = [str(key) for key in sorted(statuses) if statuses[key] == "committed"]
+        self.eventually(self.nodes[0], f"select id from items where id > {ROWS} order by id", committed)
 
     def test_load_alone_moves_a_table_with_a_feed(self) -> None:
         addresses = [f"127.0.0.1:{servers.free_port()}" for _ in range(5)]

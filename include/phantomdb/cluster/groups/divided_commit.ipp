@@ -106,7 +106,7 @@ void divided_commit::add_span(std::string_view from, std::string_view to) {
             parts[shard.group].claims.insert({shard.number, shard.generation});
         }
     }
-    if (mvcc::is_feed_key(from) && is_scattered(std::string(from) + '\0')) {
+    if (!is_user_key(from) && is_scattered(std::string(from) + '\0')) {
         for (group_id const group : groups_for_feed_erasure()) groups.insert(group);
     }
     for (group_id const group : groups) parts[group].batch.erase_span(from, to);

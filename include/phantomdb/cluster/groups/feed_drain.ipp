@@ -30,8 +30,7 @@ group_id feed_drain_target(group_map const& map, group_id source) {
 
 }  // namespace
 
-feed_drain::feed_drain(group_node& node, group_id source)
-    : node_(node), source_(source), next_key_(storage::object_prefix(mvcc::feed_records_id)) {}
+feed_drain::feed_drain(group_node& node, group_id source) : node_(node), source_(source), next_key_(outcomes_from()) {}
 
 std::optional<group_id> feed_drain::find_source(group_map const& map) {
     for (auto const& [group, record] : map.groups()) {
@@ -55,12 +54,15 @@ bool feed_drain::step() {
     auto const map = node_.map();
     if (!needs_feed_drain(*map, source_)) return false;
 
-    std::string const first_key = storage::object_prefix(mvcc::feed_records_id);
-    read_request request;
-    request.range.emplace(next_key_, table_feeds_to());
-    request.page_bytes = limits.page_bytes;
-    fetched_page const page(*request.range, read(source_, request).page, false);
-    if (!page.rows.empty()) {
+    std::string const first_key = outcomes_from();
+    for (auto const& [from, to] : {key_range(first_key, outcomes_to()),
+                                   key_range(storage::object_prefix(mvcc::feed_records_id), table_feeds_to())}) {
+        if (next_key_ >= to) continue;
+        read_request request;
+        request.range.emplace(std::max(next_key_, from), to);
+        request.page_bytes = limits.page_bytes;
+        fetched_page const page(*request.range, read(source_, request).page, false);
+        if (page.rows.empty()) continue;
         move_rows(transaction, feed_drain_target(*map, source_), page.rows);
         moved_bytes_ += page.bytes.size();
         next_key_ = page.rows.back().key;

@@ -4,6 +4,8 @@
 /// stores them in a group that it writes anyway, they stay there when a shard moves, and readers merge all groups.
 /// If several groups have a version of one row, the greatest counts. Each group also has its own clock record. All
 /// other records of feeds are in the root group.
+///
+/// The records of transaction outcomes (instance/system/outcome_records.hpp) are scattered in the same way.
 #pragma once
 
 #include <phantomdb/cluster/groups/map.hpp>
@@ -26,6 +28,14 @@ inline std::string table_feeds_from() {
 }
 inline std::string table_feeds_to() { return storage::object_end(mvcc::feed_records_id); }
 
+/// The records of outcomes lie between these two keys. The key before them, which says since when all are kept, is in
+/// the root group.
+inline std::string outcomes_from() { return storage::object_prefix(schema::transaction_outcomes_id) + '\0'; }
+inline std::string outcomes_to() { return storage::object_end(schema::transaction_outcomes_id); }
+inline bool is_outcome_key(std::string_view key) {
+    return key.size() > schema::id_bytes && storage::object_of(key) == schema::transaction_outcomes_id;
+}
+
 inline std::uint32_t table_of_feed_key(std::string_view key) {
     return storage::object_of(key.substr(schema::id_bytes));
 }
@@ -38,7 +48,7 @@ inline bool is_row_version(std::string_view key) {
 }
 
 inline bool is_scattered(std::string_view key) {
-    if (!mvcc::is_keyed_by_time(key)) return is_row_version(key);
+    if (!mvcc::is_keyed_by_time(key)) return is_row_version(key) || is_outcome_key(key);
     auto const part = static_cast<mvcc::feed_part>(key[mvcc::feed_prefix_bytes - 1]);
     return part == mvcc::feed_part::changes || part == mvcc::feed_part::erasures;
 }
@@ -46,6 +56,7 @@ inline bool is_scattered(std::string_view key) {
 /// Returns whether the put of a scattered key must also erase that key in all other groups. A change that has its time
 /// already replaces a stored one, and a version without a time may replace a greater one.
 inline bool replaces_scattered(std::string_view key, std::string_view value) {
+    if (is_outcome_key(key)) return false;
     return is_row_version(key) ? mvcc::load_big_endian<mvcc::commit_time>(value) == 0
                                : mvcc::unstamped_place(key, value) == nullptr;
 }

@@ -17,7 +17,7 @@ namespace phantomdb::cluster {
 
 namespace {
 
-/// Reads the records of the system from one snapshot, and the tables, their indexes and their feeds from another.
+/// Reads the records of the system from one snapshot, and the tables, the indexes and the scattered records from another.
 class records_and_tables final : public storage::routed_rows, private part_source<storage::database_snapshot> {
 public:
     records_and_tables(storage::database_snapshot records, storage::database_snapshot tables)
@@ -45,8 +45,10 @@ public:
 private:
     void enter(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t) const override {
         // The ranges between these keys come from the two snapshots in turn.
-        std::array<std::string, 5> const borders{std::string(), table_feeds_from(), table_feeds_to(),
-                                                 storage::object_prefix(schema::first_user_id), std::string()};
+        std::array<std::string, 7> const borders{std::string(),    outcomes_from(),
+                                                 outcomes_to(),    table_feeds_from(),
+                                                 table_feeds_to(), storage::object_prefix(schema::first_user_id),
+                                                 std::string()};
         std::size_t range = borders.size() - 2;
         while (range > 0 && (is_forward ? part.from < borders[range] : !part.to.empty() && part.to <= borders[range]))
             --range;

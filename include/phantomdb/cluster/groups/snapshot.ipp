@@ -348,7 +348,9 @@ void group_snapshot::enter(cursor_part<storage::database_snapshot>& part, bool i
     group_span const& span =
         is_forward ? without_shards.span_of(part.from) : without_shards.spans_in({}, part.to).back();
     part.limit_to(span.from, span.to);
-    if (mvcc::is_feed_key(span.from) && enter_feeds(part, is_forward, page_bytes)) return;
+    bool const may_be_scattered =
+        mvcc::is_feed_key(span.from) || storage::object_of(span.from) == schema::transaction_outcomes_id;
+    if (may_be_scattered && enter_feeds(part, is_forward, page_bytes)) return;
     if (reads_root_directly(span.from)) return part.enter_store(root_, is_forward);
     // The chunks of a large value change only with its row, which the attempt has recorded.
     if (mode_ == read_mode::attempt && !codec::is_chunk_key(part.from)) throw mvcc::statement_restart();

@@ -70,7 +70,7 @@ std::shared_ptr<fetched_page const> group_snapshot::feed_page(key_range const& r
                                                               std::size_t page_bytes) const {
     group_snapshot const& snapshot = feed_snapshot();
     // Whoever looks only for the first or the last position decodes no row.
-    if (is_forward && range.first.size() > mvcc::feed_prefix_bytes)
+    if (is_forward && mvcc::is_feed_key(range.first) && range.first.size() > mvcc::feed_prefix_bytes)
         snapshot.require_definition(table_of_feed_key(range.first));
     read_request request;
     request.range = range;
@@ -116,10 +116,11 @@ std::optional<storage::stored_value> group_snapshot::scattered_row(std::string_v
     return pinned_value(std::string(row->value), 0);
 }
 
-/// `part` lies among the records of feeds. Returns false, after it has narrowed `part`, for those of no table.
+/// `part` lies among the records of feeds or of outcomes. Returns false, after it has narrowed `part`, for those that
+/// only the root group has.
 bool group_snapshot::enter_feeds(cursor_part<storage::database_snapshot>& part, bool is_forward,
                                  std::size_t page_bytes) const {
-    std::string const border = table_feeds_from();
+    std::string const border = mvcc::is_feed_key(part.from) ? table_feeds_from() : outcomes_from();
     if (is_forward ? part.from < border : part.to <= border) {
         part.limit_to({}, border);
         return false;

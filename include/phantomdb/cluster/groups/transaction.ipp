@@ -1,6 +1,7 @@
 /// @file Takes the locks of a `distributed_transaction`, and tells it what others have changed.
 #pragma once
 
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/shards/row_cache.hpp>
@@ -18,6 +19,19 @@ bool is_table_lock(std::string_view key) {
     return key.size() == 2 * schema::id_bytes && storage::object_of(key) == schema::lock_names_id;
 }
 std::uint32_t locked_table(std::string_view key) { return storage::object_of(key.substr(schema::id_bytes)); }
+
+/// Any group can have the lock of a transaction's outcome, and then takes part in its commit.
+group_id group_for_outcome(group_node const& node, std::uint64_t transaction) {
+    std::set<group_id> reachable;
+    auto const map = node.map();
+    for (auto const& [group, record] : map->groups()) {
+        if (!record.is_ready || record.is_surplus || !record.region.empty() || !node.has_leader(group)) continue;
+        if (node.leader_of(group) == node.self()) return group;
+        reachable.insert(group);
+    }
+    if (reachable.empty()) return root_group;
+    return *std::next(reachable.begin(), static_cast<std::ptrdiff_t>(transaction % reachable.size()));
+}
 
 }  // namespace
 
@@ -219,6 +233,20 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
         if (wait != mvcc::lock_wait::block || !is_user_key(key)) throw mvcc::statement_restart();
         attempt_->locks.push_back({std::string(key), mode});
         return true;
+    }
+    if (is_outcome_key(key) && mode == mvcc::lock_mode::update) {
+        group_id const group = owner.root_locks() > 0 ? root_group
+                               : !runs_.empty()       ? runs_.back().first
+                                                      : group_for_outcome(node_, id_);
+        return lock_in(owner, group, {std::string(key), mode}, wait).granted == 1;
+    }
+    if (is_outcome_key(key)) {
+        // Whoever asks for an outcome must know that no group's present leader has the exclusive lock.
+        node_.root().catch_up();
+        auto const is_granted = [&](group_id group) {
+            return lock_in(owner, group, {std::string(key), mode}, wait).granted == 1;
+        };
+        return std::ranges::all_of(node_.map()->ready_groups(), is_granted) && confirm_reads(owner, false);
     }
     for (std::optional<std::chrono::milliseconds> until;; await_move(until)) {
         auto const map = node_.map();

@@ -1,9 +1,11 @@
 /// @file Defines what instance/system/outcome_records.hpp declares.
 #pragma once
 
+#include <phantomdb/instance/system/outcome_expiry.hpp>
 #include <phantomdb/instance/system/outcome_records.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <random>
 #include <vector>
@@ -18,7 +20,8 @@ constexpr std::size_t id_digits = 32;                          // time and chanc
 std::string outcome_key(std::string_view id) {
     std::string key;
     schema::append_id(key, schema::transaction_outcomes_id);
-    return key.append(id);
+    key.append(id);
+    return key;
 }
 std::string digits_of(std::uint64_t number) {
     std::string text(id_digits / 2, '0');
@@ -54,6 +57,7 @@ void erase_old(mvcc::local_shard& shard, exec::sql_transaction& transaction, std
     std::string const horizon = outcome_key({});
     if (wanted > known + step && transaction.lock(horizon, mvcc::lock_mode::update, mvcc::lock_wait::skip))
         transaction.put(horizon, digits_of(wanted));
+    if (transaction.groups() != nullptr) return;  // See outcome_expiry.hpp.
     std::string const to = outcome_key(digits_of(known));
     std::vector<std::string> keys;
     {
@@ -75,7 +79,38 @@ bool has_commit_in_doubt(mvcc::local_shard& shard, std::string const& absent_key
     }
 }
 
+/// The transaction's lock and its record may be in any Raft group.
+std::optional<std::string> read_outcome_in_groups(mvcc::local_shard& shard, std::string_view id) {
+    mvcc::transaction_options options;
+    options.may_be_remote = true;
+    std::string const key = outcome_key(id);
+    try {
+        exec::sql_transaction watcher = shard.begin(options);
+        bool const has_ended = watcher.lock(key, mvcc::lock_mode::key_share, mvcc::lock_wait::skip);
+        if (watcher.latest(key)) return "committed";
+        if (!has_ended) return "in progress";
+        if (number_of(id.substr(0, id_digits / 2)) < known_since(watcher.latest_view())) return std::nullopt;
+        return "aborted";
+    } catch (error const& failure) {  // A group has changed its leader.
+        if (failure.code != errc::serialization_failure) throw;
+        return "in progress";
+    }
+}
+
 }  // namespace
+
+std::uint64_t outcomes_known_since(exec::sql_view const& view) { return known_since(view); }
+
+void erase_outcomes_before(exec::sql_transaction& transaction, std::uint64_t time) {
+    transaction.erase_span(outcome_key("0"), outcome_key(digits_of(time)));
+}
+
+void give_up_outcomes(exec::sql_transaction& transaction, std::int64_t now) {
+    constexpr std::int64_t clock_difference = 60'000'000;  // Ids have the time of their own nodes.
+    transaction.lock(outcome_key({}));
+    auto const time = static_cast<std::uint64_t>(now + clock_difference);
+    transaction.put(outcome_key({}), digits_of(std::max(time, known_since(transaction.latest_view()))));
+}
 
 std::string new_outcome_id(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now) {
     std::string id = digits_of(static_cast<std::uint64_t>(now)) + digits_of(chance());
@@ -94,6 +129,7 @@ void require_outcome_id(std::string_view id) {
 }
 
 std::optional<std::string> read_outcome(mvcc::local_shard& shard, std::string_view id, std::uint64_t watcher) {
+    if (shard.router() != nullptr) return read_outcome_in_groups(shard, id);
     std::string const key = outcome_key(id);
     auto const committed = [&] { return shard.view().get(key).has_value(); };
     if (committed()) return "committed";

@@ -4,6 +4,8 @@
 #include <phantomdb/cluster/groups/move_fence.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/instance/system/outcome_expiry.hpp>
+#include <phantomdb/instance/system/outcome_records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
 #include <phantomdb/table/feed/feed_expiry.hpp>
@@ -21,6 +23,7 @@ bool feed_keeper::round() {
     if (clock::now() < next_attempt_ || !std::ranges::all_of(node.map()->feed_groups(), has_leader)) return false;
     try {
         expire_due_tables(clock::now() + share);
+        expire_outcomes();
         return drain(clock::now() + share);
     } catch (error const& failure) {  // The shards are balanced meanwhile.
         next_attempt_ = clock::now() + retry_after;
@@ -54,6 +57,17 @@ void feed_keeper::expire(schema::object_id table) const {
     transaction.owner.commit();
 }
 
+void feed_keeper::expire_outcomes() {
+    // After the loss of a group, the records that are left are still of use.
+    auto const expired = static_cast<std::uint64_t>(shared_.engine.clock() - outcome_lifetime);
+    std::uint64_t const known_since = outcomes_known_since(shared_.shard->view());
+    if (known_since <= outcomes_erased_before_ || known_since > expired) return;
+    cluster::move_transaction transaction(shared_.replicated->groups(), {});
+    erase_outcomes_before(transaction.owner, known_since);
+    transaction.owner.commit();
+    outcomes_erased_before_ = known_since;
+}
+
 bool feed_keeper::drain(clock::time_point until) {
     constexpr std::chrono::seconds progress_period{10};
     cluster::group_node& node = shared_.replicated->groups();
@@ -77,6 +91,7 @@ bool feed_keeper::drain(clock::time_point until) {
 void give_up_feeds(instance::shared_state& shared, exec::sql_transaction& transaction, cluster::group_id group) {
     cluster::group_node& node = shared.replicated->groups();
     if (std::ranges::count(node.map()->feed_groups(), group) == 0) return;
+    give_up_outcomes(transaction, shared.engine.clock());
     auto const catalog = shared.catalog.settled();
     auto const has_feed = [](auto const& entry) { return entry.second->feed.keep_seconds != 0; };
     if (std::none_of(catalog->tables().begin(), catalog->tables().end(), has_feed)) return;
