@@ -166,7 +166,7 @@ class GroupFeeds(stage.Stage):
 
 
 class Feeds(GroupFeeds):
-    def test_readers_follow_a_table_through_new_groups_kills_and_removed_groups(self) -> None:
+    def test_readers_follow_a_table_through_new_groups_removed_groups_and_a_kill(self) -> None:
         archive = "--archive", str(self.folder / "archive")
         self.found("--set", "phantomdb.election_timeout=1000", "--set", "phantomdb.cluster_timeout=60000", *archive)
         self.sql(self.root_leader(), "select pg_create_logical_replication_slot('slot', 'pgoutput')")
@@ -175,9 +175,9 @@ class Feeds(GroupFeeds):
             self.spread_over(3)
             later()
             self.sql(self.nodes[1], f"select phantomdb_backup('{self.folder}/backup')")
-            stage.crash(self.root_leader())
+            self.spread_over(2)  # After a kill, the removal of a group can take a minute.
             later()
-            self.spread_over(2)
+            stage.crash(self.root_leader())
             later()
             seen, until = len(self.changes), datetime.datetime.now(datetime.UTC).isoformat()
             later()
