@@ -40,7 +40,7 @@ set(units_of_sql
     "define_3           sql/define/*"
     "system             sql/system/* sql/debug/*"
     "monitor            sql/monitor/* sql/sagas/*"
-    "rebalancer         sql/shards/rebalancer sql/shards/shard_meter sql/shards/wanted_tables"
+    "rebalancer         sql/shards/rebalancer sql/shards/shard_meter sql/shards/wanted_tables sql/shards/legacy/*"
     "shards             sql/shards/* sql/leader_duties sql/maintenance sql/upkeep"
     "connection         sql/* sql/completion/*"
     "copy               sql/copy/* sql/documents/*"

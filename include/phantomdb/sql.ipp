@@ -462,6 +462,7 @@
 #include <phantomdb/sql/shards/group_places.ipp>
 #include <phantomdb/sql/shards/group_requests.ipp>
 #include <phantomdb/sql/shards/group_steward.ipp>
+#include <phantomdb/sql/shards/legacy/conversion.ipp>
 #include <phantomdb/sql/shards/node_questions.ipp>
 #include <phantomdb/sql/shards/object_rules.ipp>
 #include <phantomdb/sql/shards/rebalancer.ipp>

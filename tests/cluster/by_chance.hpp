@@ -27,7 +27,7 @@ struct chance_options {
     network between = network::relayed;
     std::uint64_t seed = 1;
     int faults = 8;
-    bool has_shards = false;  ///< with two copies each; one is split or begins to move before each fault
+    bool has_shards = false;  ///< with the goal `copies = 3`; one is split or begins to move before each fault
     int groups = 0;           ///< Unless it is 0, the tables are hashed over so many Raft groups.
     std::function<void(std::string const&)> on_fault = [](std::string const&) {};
 };
@@ -53,12 +53,12 @@ public:
             report_.problems.push_back("the tables cannot be made");
             return report_;
         }
-        if (options_.has_shards) cluster_.on_leader("select phantom.set_goal('copies', '2')");
+        if (options_.has_shards) cluster_.on_leader("select phantom.set_goal('copies', '3')");
         recording<register_recorder> registers(clients_for<register_recorder>(1, std::size_t{3}));
         recording<list_recorder> lists(clients_for<list_recorder>(11, std::size_t{4}, std::string("serializable")));
         for (int i = 0; i < options_.faults && report_.problems.empty(); ++i) {
             if (options_.has_shards) rearrange_shards();
-            if (options_.groups != 0) await_replicas();
+            if (options_.has_shards || options_.groups != 0) await_replicas();
             std::string const what = break_something();
             if (!registers.goes_on(60) || !lists.goes_on(20))
                 report_.problems.push_back("nothing goes on after: " + what);

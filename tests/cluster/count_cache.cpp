@@ -1,4 +1,4 @@
-#include <phantomdb/cluster/shards/count_cache.hpp>
+#include <phantomdb/cluster/shards/legacy/count_cache.hpp>
 
 #include "support/catch.hpp"
 

@@ -7,7 +7,7 @@
 ///     accounts    transfers, and sums in snapshots that are held for a while   nothing is lost, at any time
 ///     scratch     puts, erasures, truncations, a change of the table's engine  the content is what was agreed on
 ///
-/// In every other run they write on any node, through its calls to the leader. In every third the rows are in shards, which keep moving.
+/// In every other run they write on any node, through its calls to the leader. In every third the rows are in legacy shards, which keep changing.
 /// Every commit writes a row of its own, by which is judged what the client was told of it.
 #pragma once
 
@@ -467,7 +467,7 @@ private:
                 t.erase_span(key_of(table::scratch, 0).substr(0, 4), end_of(table::scratch));
                 if (around_.has_shards && random.chance(1, 3)) {  // as good as new
                     auto const root = random.chance(1, 4) ? 0 : static_cast<std::uint32_t>(table::told);
-                    cluster::place_new_object(t, static_cast<std::uint32_t>(table::scratch), root);
+                    t.put(cluster::place_key(static_cast<std::uint32_t>(table::scratch)), storage::object_prefix(root));
                 }
                 if (random.chance(1, 2)) {
                     around_.reach(sight::engine_changed);

@@ -31,10 +31,6 @@ public:
         only_hands_over_ = seed % 32 == 31;
         around_.only_moves_shards = seed % 24 == 18;
         around_.has_shards = around_.shuffles_shards = seed % 3 == 0 && !only_hands_over_;
-        if (around_.has_shards && seed % 9 == 0) {
-            around_.goals.copies = 1 + random.below(3);
-            around_.goals.shard_bytes = 2000;
-        }
         size_ = random.chance(1, 2) ? 3 : 5;
         faults_ = static_cast<unsigned>(random.below(1u << kinds) | random.below(1u << kinds));
         if (around_.only_moves_shards) faults_ = 0;

@@ -24,14 +24,14 @@ class node_calls final : cluster::call_surroundings, cluster::leader_services {
     using milliseconds = std::chrono::milliseconds;
 
 public:
-    node_calls(surroundings& around, raft::node_id self, Shard& shard, testing::simulated_member& member)
+    node_calls(surroundings& around, raft::node_id self, Shard& shard)
         : around_(around),
           self_(self),
           clock_start_(around.random.below(1'000'000'000)),
           clock_percent_(70 + around.random.below(71)),
           coordinator_(*this, self, ++around.processes, limits()),
           participant_(*this, shard, *this, limits()),
-          shards_(*this, shard, around.processes, {}, {[this, &member] { catch_up(member); }}) {
+          shards_(*this, shard, around.processes, {}) {
         shard.reach_leader_by([this] { return std::make_unique<cluster::transaction_link>(coordinator_); });
     }
 
@@ -111,14 +111,6 @@ private:
         hold.lock();
     }
 
-    void catch_up(testing::simulated_member& member) {
-        testing::simulated_member::read question;
-        member.ask(question);
-        around_.wait([&] { return question.done; }, around_.now + 300);
-        member.forget(question);
-        if (!question.done) throw error(cluster::no_leader_answers, "nobody says how much is committed");
-    }
-
     void hear_about_shards(raft::node_id from, std::string const& body) {
         using enum cluster::shard_message_kind;
         auto m = codec::unpack<cluster::shard_message>(body);
@@ -132,7 +124,6 @@ private:
         } else if (m.kind == report) {
             auto said = codec::unpack<cluster::shard_report>(m.body);
             if (around_.made == blunder::forgets_snapshots_of_others) said.snapshots.clear();
-            if (around_.made == blunder::promises_begun_fills) said.promise = {0, ~raft::log_index{0}};
             m.body = codec::pack(said);
         }
         shards_.receive(from, codec::pack(m));

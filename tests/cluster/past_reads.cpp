@@ -1,4 +1,4 @@
-#include <phantomdb/cluster/shards/past_reads.hpp>
+#include <phantomdb/cluster/shards/legacy/past_reads.hpp>
 
 #include <phantomdb/sim/environment.hpp>
 #include <phantomdb/storage/engines.hpp>

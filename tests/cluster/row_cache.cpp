@@ -1,4 +1,4 @@
-#include <phantomdb/cluster/shards/row_cache.hpp>
+#include <phantomdb/cluster/shards/legacy/row_cache.hpp>
 
 #include <optional>
 #include <string>

@@ -1,34 +1,33 @@
-/// @file Defines `shuffle_shards`: changes of the map that no steward would make so often, for the simulation.
+/// @file Defines `shuffle_shards`: random changes of a legacy shard map, for the simulation.
 #pragma once
 
-#include <phantomdb/cluster/shards/map_editor.hpp>
-#include <phantomdb/cluster/shards/shard_node.hpp>
+#include <phantomdb/cluster/shards/legacy/map_editor.hpp>
 
+#include "cluster/old_map_editor.hpp"
 #include "cluster/surroundings.hpp"
 
 #include <set>
 
 namespace phantomdb::test {
 
-/// What keeps a group going: fills that are done count, and nodes that hold up an image leave the map.
+/// Takes the nodes that hold up an image off the map, as today's leader does.
+template <class Transaction, class Node>
+void release_laggards(surroundings& around, Transaction& transaction, Node const& node,
+                      std::set<raft::node_id> const& members) {
+    cluster::legacy_map_editor(transaction, mvcc::lock_wait::nowait).release({}, node.laggards(), members);
+    if (transaction.has_writes()) around.reach(sight::laggard_dropped);
+}
+
+/// Confines the first shard to the nodes that have applied its map. Later fillers never finish.
 template <class Editor, class Node>
-void settle_shards(surroundings& around, Editor& editor, Node const& node) {
+void confine_first_shard(Editor& editor, Node const& node) {
+    if (editor.map().empty() || !editor.map().shards().front().is_everywhere) return;
     auto const reports = node.reports();
-    for (cluster::placed_shard const& shard : std::vector(editor.map().shards())) {
-        for (auto const& [filler, fill] : shard.fillers) {
-            bool const is_done = reports.contains(filler) && reports.at(filler).said.fills_done.contains(fill);
-            if (!is_done && around.made != blunder::promotes_unfinished_fills) continue;
-            editor.promote(shard.number, filler, fill);
-            if (!shard.is_everywhere) around.reach(sight::shard_moved);
-        }
-        if (shard.is_everywhere && !shard.holders.empty()) editor.confine(shard.number);
-        for (raft::node_id const laggard : node.laggards()) {
-            auto const& now = *editor.map().find(shard.number);
-            if (!now.fillers.contains(laggard) && (!now.holders.contains(laggard) || now.holders.size() == 1)) continue;
-            editor.remove_copy(shard.number, laggard);
-            around.reach(sight::laggard_dropped);
-        }
+    cluster::placed_shard const shard = editor.map().shards().front();
+    for (auto const& [filler, fill] : shard.fillers) {
+        if (reports.contains(filler) && reports.at(filler).said.has_map) editor.promote(shard.number, filler, fill);
     }
+    if (!shard.holders.empty()) editor.confine(shard.number);
 }
 
 /// One change by chance. Throws what the editor refuses.
@@ -44,12 +43,12 @@ void shuffle_shards(surroundings& around, Editor& editor, std::set<raft::node_id
         return static_cast<std::uint32_t>(table::accounts) + static_cast<std::uint32_t>(random.below(5));
     };
     switch (random.below(10)) {
-        case 0:
-        case 1: return editor.add_filler(shard.number, one_of(members));
-        case 2:
-        case 3:
-        case 4: return shard.holders.empty() ? void() : editor.remove_copy(shard.number, one_of(shard.holders));
-        case 5: return editor.remove_copy(shard.number, one_of(members));
+        case 0: return editor.add_filler(shard.number, one_of(members));
+        case 1:
+        case 2: return shard.fillers.empty() ? void() : editor.remove_copy(shard.number, one_of(shard.fillers).first);
+        case 3: return shard.holders.empty() ? void() : editor.remove_copy(shard.number, one_of(shard.holders));
+        case 4: return editor.remove_copy(shard.number, one_of(members));
+        case 5:
         case 6:
         case 7:
             editor.split(key_of(static_cast<table>(some_table()), random.below(random.chance(1, 2) ? 5 : 200)));

@@ -1,7 +1,6 @@
 /// @file Defines what the databases of a simulated group have around them: time, a network, clients, and what is known of them all.
 #pragma once
 
-#include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/sim/fiber.hpp>
 #include <phantomdb/testing/simulation/node_surroundings.hpp>
 
@@ -75,15 +74,12 @@ struct surroundings final : testing::node_surroundings {
 
     agreed_content agreed;
     std::map<raft::node_id, raft::log_index> most_applied;
-    /// By node: its fills on the map of an image that it was behind of, each with the image's index.
-    std::map<raft::node_id, std::vector<std::pair<std::uint64_t, raft::log_index>>> passed_fills;
     sight_counts seen;
     std::vector<std::unique_ptr<client>> clients;
     client* running = nullptr;
     bool writes_anywhere = false;  ///< clients write on nodes that do not lead
     bool has_shards = false, shuffles_shards = false;
     bool spills = false;             ///< Transactions of more than a kilobyte spill, and commit in stages.
-    cluster::placement_goals goals;  ///< with `copies`, the real steward looks after the shards
     bool only_moves_shards = false;  ///< there is no other fault, so clients must notice nothing
     std::uint64_t processes = 0;     ///< that have started
     raft::node_id goes_on =

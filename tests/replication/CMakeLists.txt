@@ -2,24 +2,25 @@
 # replication.subscriptions   one way, both ways and in a ring; conflicts, rejected rows, kills.
 # replication.nodes           reads on followers at a known time; joining by several addresses and by a name.
 # replication.any_node        writes on nodes that do not lead: numbers, waits, definitions, sessions that outlive leaders.
-# replication.spread          queries over shards answer as a single server, and outlive holders.
+# replication.spread          queries over shards that are ranges of keys answer as a single server.
 # replication.regions         goals, lost regions, draining and replacement of voters.
-# replication.shards          shards turned on under load, split, moved, drained, wiped and lost; options of tables.
+# replication.shards          the goal copies: shards turned on under load, split, moved, drained, wiped and lost; options of tables.
+# replication.legacy_shards   the stored cluster of an earlier release serves and converts its shards.
 # replication.reservations    reservable columns: competing clients, kills, a full disk, another leader.
 # replication.amounts         reservable columns add up between databases.
-# replication.remote_rows     reading and writing rows of other nodes, through moves and kills.
+# replication.remote_rows     reading and writing rows of other nodes.
 # replication.pipelines       statements of one batch share their calls for such rows.
 # replication.logical         slots, pgoutput and exported snapshots, with PostgreSQL's subscriber, pg_recvlogical and pg_dump.
 # replication.growing         a server or a backup becomes a cluster, online and at a start, with kills; defaults of new clusters.
 # replication.group_transactions   transactions, snapshots and DDL over several Raft groups, through kills; calls of a write.
 # replication.group_features   large and prepared transactions, backups, subscriptions and maintenance with several groups.
 # replication.group_feeds     change feeds and transaction outcomes in all Raft groups, through moves, kills and restores.
-# replication.rebalancing     shards move between Raft groups under load and through kills; old shards convert.
+# replication.rebalancing     shards move between Raft groups under load and through kills.
 # replication.group_placement      which Raft groups exist, where their replicas are, and where new tables go.
 # replication.group_queries   queries over Raft groups answer as a single server; their calls; alerts about groups.
 # replication.group_hosts     a node with several groups hands them over when it stops, and starts without their files.
 # replication.point_in_time   the WAL archive of a cluster through kills and moves; restores from it, and what they refuse.
-foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_transactions feeds subscriptions nodes any_node regions shards remote_rows pipelines spread reservations amounts logical)
+foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_transactions feeds subscriptions nodes any_node regions shards legacy_shards remote_rows pipelines spread reservations amounts logical)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -6,7 +6,7 @@ import struct
 
 from stage import PHANTOMD, Stage, main, servers
 
-CALLS = "select value from phantom.metrics where name = 'phantomdb_cluster_shard_calls_total'"
+CALLS = "select value from phantom.metrics where name = 'phantomdb_cluster_group_calls_total'"
 TABLE = """
 create table accounts (bank varchar(9), id bigint, name text unique, balance int, primary key (bank, id));
 insert into accounts select 'first', i, 'name ' || i, i from generate_series(1, 3000) i
@@ -64,22 +64,25 @@ class Pipelines(Stage):
         number = nodes.index(self.holder) + 1
         self.sql(self.node, f"{TABLE}; select phantom.set_goal('copies', '1')")
         self.eventually(self.node, "select max(cardinality(nodes)) = 1 and bool_and(state = 'settled') from phantom.shards", ["t"])
-        for stop in number % 3 + 1, number:  # a shard that was never moved is not pinned
-            move = f"select count(phantom.move_shard(shard, nodes[1], {stop})) from phantom.shards where state = 'settled' and nodes[1] <> {stop}"
-            self.eventually(self.node, f"{move}; select bool_and(state = 'settled' and nodes[1] = {stop}) from phantom.shards", ["0", "t"])
+        move = f"select count(phantom.move_shard(shard, nodes[1], {number})) from phantom.shards where state = 'settled' and nodes[1] <> {number}"
+        self.eventually(self.node, f"{move}; select bool_and(state = 'settled' and nodes[1] = {number}) from phantom.shards", ["0", "t"])
         self.run_batch = Pipeline(self.enterContext(socket.create_connection(("127.0.0.1", self.node.port), timeout=100)))
         self.enterContext(self.run_batch.replies)
 
     def check(self, statements, wanted):
+        """Only statements that read one snapshot can share calls."""
+        self.assertEqual(self.run_batch(*statements), wanted)
+        self.run_batch.exchange(message(b"Q", b"begin isolation level repeatable read; select id from accounts limit 1\0"))
         [before] = self.sql(self.node, CALLS)
         self.assertEqual(self.run_batch(*statements), wanted)
+        self.run_batch.exchange(message(b"Q", b"commit\0"))
         self.assertLess(int(self.sql(self.node, CALLS)[0]) - int(before), len(statements) // 3)
 
     def test_a_batch_shares_its_calls_and_answers_as_without(self):
-        self.check([("add", i, 1) for i in range(1, 601)], list(range(2, 602)))
+        self.assertEqual(self.run_batch(*(("add", i, 1) for i in range(1, 601))), list(range(2, 602)))
         self.check([("show", "first", i) for i in range(601, 701)], list(range(601, 701)))
         self.check([("find", f"name {i}") for i in range(701, 801)], list(range(701, 801)))
-        self.check([("add", i, 0) for i in range(3001, 3101)], [])
+        self.assertEqual(self.run_batch(*(("add", i, 0) for i in range(3001, 3101))), [])
 
         own_changes = ("add", 900, 5), ("show", "first", 900), ("close", 900), ("find", "name 900"), ("show", None, 901), ("add", 901, 1)
         self.assertEqual(self.run_batch(*own_changes), [905, 905, 905, 902])

@@ -109,11 +109,8 @@ class Rebalancing(Stage):
 
 
 class Moves(Rebalancing):
-    def test_old_shards_convert_and_groups_come_and_go_without_a_failed_request(self) -> None:
+    def test_groups_come_and_go_without_a_failed_request(self) -> None:
         node = self.found()
-        self.sql(node, "select phantom.set_goal('groups', '1'), phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '400kB')")
-        self.eventually(node, "select bool_and(state = 'settled'), count(*) > 2, max(cardinality(nodes)) from phantom.shards", ["t|t|2"])
-        self.sql(node, "select phantom.set_goal('shard_size', null)")
         with self.transferring(1, 2, 3):
             self.spread_over(2)
             self.check_rows(self.nodes[2])

@@ -6,13 +6,13 @@ import random
 import shutil
 import subprocess
 import threading
-import time
 from collections.abc import Iterator
 
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
 
 SETTLED = "select bool_and(state = 'settled') from phantom.shards"
 UNMET = "select goal from phantom.goals where stated and not met"
+IMPATIENT = "set phantomdb.cluster_timeout = 300;"
 ACCOUNTS = 3000
 SUMS = "select count(*), sum(balance) from accounts"
 WHOLE = [f"{ACCOUNTS}|0"]
@@ -47,12 +47,6 @@ class Shards(Stage):
         done: subprocess.CompletedProcess[str] = psql(self.leader(), f"select phantom.remove_node({arguments})")
         return done
 
-    def stored_bytes(self) -> int:
-        """In the files of nodes 1 to 3."""
-        for number in (1, 2, 3):
-            self.sql(self.nodes[number], "vacuum full; checkpoint")
-        return sum(file.stat().st_blocks * 512 for file in self.folder.glob("node[123]/data/store/**/*"))
-
     @contextlib.contextmanager
     def transferring(self, *numbers: int) -> Iterator[None]:
         """A client on each of these nodes moves money meanwhile. None of its requests may fail, and no sum may be wrong."""
@@ -84,10 +78,9 @@ class Shards(Stage):
             insert into accounts select i, 0, repeat(md5(i::text), 16) from generate_series(1, {ACCOUNTS}) i;
             insert into entries select id, n from accounts, generate_series(1, 2) n""")
         self.refused(node, "select phantom.split('accounts', 7)", "55000")
-        undivided = self.stored_bytes()
         with self.transferring(1, 2):
-            self.sql(node, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '300kB')")
-            self.eventually(node, f"{SETTLED}; select count(*) > 4, sum(rows), max(cardinality(nodes)) from phantom.shards; {UNMET}", ["t", f"t|{3 * ACCOUNTS}|2"])
+            self.assertIn("three replicas", psql(node, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '300kB')").stderr)
+            self.eventually(node, f"{SETTLED}; select count(*) > 4, sum(rows), max(cardinality(nodes)) from phantom.shards; {UNMET}", ["t", f"t|{3 * ACCOUNTS}|3"])
             [shard] = self.sql(node, "select phantom.split('accounts', 7)")
             self.assertEqual(self.sql(self.nodes[3], f"""select starts_at, pinned from phantom.shards where shard = {shard};
                 select phantom.shard_of('accounts', 6) = {shard}, phantom.shard_of('entries', 7, 1) = {shard};
@@ -98,19 +91,14 @@ class Shards(Stage):
             self.eventually(node, SETTLED, ["t"])
             self.launch(4).wait_until_ready()
             self.eventually(node, f"select bool_or(4 = any (nodes)) from phantom.shards; {SETTLED}", ["t", "t"])
-            self.assertIn("phantom.drain_node", self.remove("4").stderr)
+            self.eventually(node, "select count(distinct node), max(cardinality(nodes)) from phantom.shards, unnest(nodes) node", ["4|3"])
             self.sql(node, "select phantom.drain_node(4)")
             self.eventually(node, f"select bool_or(4 = any (nodes)) from phantom.shards; {SETTLED}", ["f", "t"])
             self.refused(node, f"select phantom.move_shard({shard}, nodes[1], 4) from phantom.shards where shard = {shard}", "55000")
             self.assertEqual(self.remove("4").stderr, "")
-        deadline = time.monotonic() + 100
-        # Two thirds of the rows are left, in pages that moves have left less full. Old pages are kept a moment for readers on other nodes.
-        while (stored := self.stored_bytes()) > 0.9 * undivided:
-            self.assertLess(time.monotonic(), deadline, f"{stored} of {undivided} bytes")
-            time.sleep(0.3)
 
         kill(self.nodes[3])
-        self.eventually(node, f"{SUMS}; {UNMET}", [*WHOLE, "copies"])
+        self.eventually(node, f"{SUMS}; {UNMET}", [*WHOLE, "copies", "groups"])
         shutil.rmtree(self.folder / "node3" / "data")
         self.nodes[3].launch()
         self.eventually(self.nodes[3], f"{SUMS}; {SETTLED}; select bool_or(3 = any (nodes)) from phantom.shards", [*WHOLE, "t", "t"])
@@ -128,8 +116,8 @@ class Shards(Stage):
             insert into users values ('eu', 1), ('us', 2), ('mars', 3);
             insert into events select i / 500, i, repeat('x', 200) from generate_series(0, 1499) i;
             select phantom.set_goal('copies', '1'), phantom.set_goal('shard_size', '64kB')""")
-        spans = "select starts_at, rows from phantom.shard_spans where relation = '{}'::regclass and rows > 0"
-        self.eventually(node, f"{spans.format('events')}; {SETTLED}; {UNMET}", ["|500", "(1)|500", "(2)|500", "t", "shard_size"])
+        spans = "select ends_before, rows from phantom.shard_spans where relation = '{}'::regclass and rows > 0"
+        self.eventually(node, f"{spans.format('events')}; {SETTLED}; {UNMET}", ["(1)|500", "(2)|500", "|500", "t", "shard_size"])
         self.eventually(node, "select region, starts_at, nodes <@ array[3::int8] from phantom.shards where region is not null",
                         ["eu|public.users ('eu')|f", "us|public.users ('us')|t"])
         self.assertEqual(self.sql(node, "select count(distinct coalesce(beside, relation)) from phantom.shard_spans where relation::text in ('a', 'b', 'c')"), ["1"])
@@ -138,7 +126,7 @@ class Shards(Stage):
             begin; create table notes (region text, id int, n int, primary key (region, id, n), foreign key (region, id) references users);
             insert into notes values ('us', 2, 1); commit""")
         self.assertEqual(self.sql(node, "select beside, nodes from phantom.shard_spans where relation = 'notes'::regclass and rows > 0"), ["users|{3}"])
-        self.assertEqual(self.sql(node, "select distinct starts_at from phantom.shards order by 1; table phantom.shard_spans", user="guest"), ["(hidden)", ""])
+        self.assertEqual(self.sql(node, "select distinct starts_at from phantom.shards order by 1; table phantom.shard_spans", user="guest"), ["(hidden)"])
         self.refused(node, "select phantom.split('events', 5)", "42501", user="guest")
 
         [shard] = self.sql(node, "select phantom.shard_of('events', 1)")
@@ -148,11 +136,11 @@ class Shards(Stage):
             self.eventually(node, f"select nodes, pinned, state from phantom.shards where shard = {shard}", [f"{{{target}}}|t|settled"])
         kill(self.nodes[3])
         self.eventually(node, f"select name from countries; select rows, state from phantom.shards where shard = {shard}", ["France", "|unreachable"])
-        self.assertIn("has the only copy", self.remove("3").stderr)
+        self.assertIn("accepts the loss of its rows", self.remove("3").stderr)
         self.assertEqual(self.remove("3, true").stderr, "")
         self.eventually(node, f"select state from phantom.shards where shard = {shard}", ["lost"])
-        self.assertIn("ERROR", psql(node, "select count(*) from events where device = 1").stderr)
-        self.refused(node, "insert into events values (1, -1)", "XX001")
+        self.assertIn("ERROR", psql(node, f"{IMPATIENT} select count(*) from events where device = 1").stderr)
+        self.refused(node, f"{IMPATIENT} insert into events values (1, -1)", "57P03")
         self.sql(node, "select phantom.reset_lost_shard(shard) from phantom.shards where state = 'lost'")
         self.assertEqual(self.sql(self.nodes[2], "insert into events values (1, 1); select count(*) from events where device = 1"), ["1"])
 

@@ -1,15 +1,11 @@
 """Queries run where their rows are, and answer as a single server does: docs/guides/query-tuning.md."""
 
 import io
-import itertools
 import re
-import signal
-import time
 
-from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
+from stage import PHANTOMD, Client, Stage, main, servers
 
 ROWS = 3000
-CALLS = "select value from phantom.metrics where name = 'phantomdb_cluster_shard_calls_total'"
 TABLES = """
 create type mood as enum ('sad', 'fine', 'glad');
 create table areas (id int primary key, name text) with (place = everywhere);
@@ -129,28 +125,17 @@ class Spread(Stage):
         client.process.stdout = io.BufferedReader(client.process.stdout)  # answers have megabytes
         return client
 
-    def cut(self, copies):
-        """Orders and their lines in three shards, of which each node has `copies`."""
+    def cut(self):
+        """Puts a third of the orders and their lines on each node, and the log on the last."""
         first = self.nodes[0]
-        self.sql(first, f"select phantom.set_goal('copies', '{copies}')")
-        self.eventually(first, "select count(*) > 0 from phantom.shards", ["t"])
+        self.sql(first, "select phantom.set_goal('copies', '1')")
         self.sql(first, "select phantom.split('orders', 1001); select phantom.split('orders', 2001)")
-        while self.move_into_place(copies):  # the balancer may take away a shard that needed no move, and so is not pinned
-            pass
-
-    def move_into_place(self, copies):
-        """Returns whether any shard was elsewhere."""
-        first, was_elsewhere = self.nodes[0], False
-        for place, key in enumerate((1, 1001, 2001)):
-            wanted = {(place + step) % 3 + 1 for step in range(copies)}
-            [shard] = self.sql(first, f"select phantom.shard_of('orders', {key})")
-            settled = f"from phantom.shards where shard = {shard} and cardinality(nodes) = {copies} and coalesce(cardinality(filling), 0) = 0"
-            while (holders := {int(node) for node in self.sql(first, f"select unnest(nodes) {settled}")}) != wanted:
-                was_elsewhere = True
-                if holders:  # refused if the balancer has been quicker
-                    psql(first, f"select phantom.move_shard({shard}, {min(holders - wanted)}, {min(wanted - holders)})")
-                time.sleep(0.02)
-        return was_elsewhere
+        settled = "select bool_and(state = 'settled') from phantom.shards"
+        for number, start in (1, "orders"), (2, "orders (1001)"), (3, "orders (2001)"), (3, "log"):
+            shard = f"from phantom.shards where starts_at = 'public.{start}'"
+            self.eventually(first, settled, ["t"])
+            self.sql(first, f"select phantom.move_shard(shard, nodes[1], {number}) {shard} and nodes[1] <> {number}")
+            self.eventually(first, f"select nodes {shard}", [f"{{{number}}}"])
 
     def shards_line(self, client, query):
         """Of the first fragment: shards here and there, answers, rows."""
@@ -158,7 +143,7 @@ class Spread(Stage):
         return [int(number) for number in re.findall(r"\d+", line)]
 
     def test_all_nodes_answer_as_a_single_server(self):
-        self.cut(1)
+        self.cut()
         single = self.client(self.start("single"))
         single(TABLES + CONTENTS)
         clients = [self.client(node) for node in self.nodes]
@@ -206,30 +191,16 @@ class Spread(Stage):
         endless = "select count(*) from orders, areas a, areas b, areas c where md5(repeat(note || a.id || b.id || c.id, 100000)) = ''"
         self.assertEqual(clients[2](f"set statement_timeout = 200; {endless}; reset all; select count(*) from orders"), ["57014", str(ROWS)])
 
-    def test_lookups_share_their_calls(self):
+    def test_lookups_in_other_groups(self):
         unique = "create unique index on orders (token); create index on orders using hash (note)"
         self.sql(self.nodes[0], unique)
-        self.cut(1)
+        self.cut()
         single = self.client(self.start("single"))
         single(TABLES + CONTENTS + unique)
         clients = [self.client(node) for node in self.nodes]
         for client in clients:
             client("set phantomdb.spread_queries = off")
-        for query in LOOKUPS:
-            with self.subTest(query):
-                wanted = single(query)
-                self.assertGreater(len(wanted), 150, wanted)
-                self.assertNotIn("Seq Scan", "".join(clients[0](f"explain {query}")))
-                made = []
-                for client in clients:
-                    [before] = client(CALLS)
-                    self.assertEqual(client(query), wanted)
-                    made.append(int(client(CALLS)[0]) - int(before))
-                self.assertIn(max(made), range(1, 100), made)  # most are the planner's, and those of the metrics
-        for client in clients:
-            [before] = client(CALLS)
             self.assertEqual(client("begin; alter table lines add foreign key (order_id) references orders; rollback"), [])
-            self.assertLess(int(client(CALLS)[0]) - int(before), 200)
 
         # Own changes show, and later ones of others do not: the holders have applied them, and must look back.
         everything = "; ".join(LOOKUPS)
@@ -249,47 +220,6 @@ class Spread(Stage):
             self.assertEqual(client(f"select count(*) from {MANY} join orders on note = repeat(md5(i::text), 400)"), ["0"])
             self.assertEqual(client(f"select count(*), count(*) filter (where length(details::text) > 32) from {MANY} join orders on id = i"), ["429|43"])
             self.assertEqual(client(f"select count(*) filter (where length(details::text) > 32) from {MANY} join orders on id between i and i + 1"), ["43"])
-
-    def test_a_row_that_is_updated_again_is_fetched_once(self):
-        self.cut(1)
-        clients = [self.client(node) for node in self.nodes]
-        add = "update orders set later = later + 1 where id = 7 returning later"
-        before = [int(client(CALLS)[0]) for client in clients]
-        for turn in range(180):
-            self.assertEqual(clients[turn % 3](add), [str(5 + turn)])
-        made = [int(client(CALLS)[0]) - first for client, first in zip(clients, before, strict=True)]
-        [number] = clients[0]("select node from phantom.cluster where role = 'leader'")
-        leader = clients[int(number) - 1]
-        del made[int(number) - 1]
-        self.assertIn(max(made), range(1, 40), made)
-
-        # The leader's total grows with time, because it measures the shards twice a second. So single statements are counted there.
-        def fewest_calls(statement):
-            counts = [int(leader(f"{statement}; {CALLS}")[-1]) for _ in range(20)]
-            return min(later - earlier for earlier, later in itertools.pairwise(counts))
-
-        self.assertEqual(fewest_calls(add), fewest_calls("select 1"))
-
-    def test_a_query_outlives_a_holder(self):
-        self.cut(2)
-        asker, *others = self.nodes
-        client = self.client(asker)
-        query = "select area, sum(total) from orders group by 1"
-        wanted = client(query)
-        self.assertEqual(self.shards_line(client, query)[:2], [2, 1])
-        for victim, survivor in others, others[::-1]:  # either may be the one that is asked first
-            self.assertEqual(client(f"begin isolation level repeatable read; {query}"), wanted)
-            self.assertEqual(len(client("declare c cursor for select id, repeat(note, 99) from orders; fetch 1100 c")), 1100)
-            for node in others:
-                node.pause()
-            client.send(query)
-            time.sleep(0.1)
-            kill(victim)
-            survivor.process.send_signal(signal.SIGCONT)
-            self.assertEqual(client.receive(), wanted)
-            self.assertEqual([int(row.partition("|")[0]) for row in client("fetch all c; commit")], list(range(1101, ROWS + 1)))
-            victim.launch()
-            self.eventually(victim, query, wanted)
 
 
 if __name__ == "__main__":

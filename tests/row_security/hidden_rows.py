@@ -175,9 +175,9 @@ class HiddenRows(Stage):
         self.sql(nodes[0], SCHEMA)
         [number] = self.sql(nodes[0], "select node from phantom.cluster where role = 'leader'")
         leader = nodes[int(number) - 1]
-        self.sql(leader, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '64kB')")
+        self.sql(leader, "select phantom.set_goal('copies', '1'), phantom.set_goal('shard_size', '64kB')")
         self.eventually(leader, "select phantom.split('t', 300) > 0", ["t"])
-        self.eventually(leader, "select bool_and(state = 'settled'), max(cardinality(nodes)) from phantom.shards", ["t|2"])
+        self.eventually(leader, "select bool_and(state = 'settled'), max(cardinality(nodes)) from phantom.shards", ["t|1"])
         bounds = "select count(*) from phantom.shards where starts_at like '%(300)'"
         self.assertEqual(self.sql(leader, f"{bounds}; set role ann; {bounds}"), ["1", "0"])
         for seed, node in enumerate(nodes):

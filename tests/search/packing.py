@@ -211,7 +211,7 @@ class Packing(CorpusTest):
         leader = nodes.pop(int(number) - 1)
         self.sql(leader, f"{table()} {change(self.rng, 3 * ROWS, 3 * ROWS)}; {INDEXES}")
         self.sql(leader, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '64kB')")
-        self.eventually(leader, "select bool_and(state = 'settled'), count(*) > 5, max(cardinality(nodes)) from phantom.shards", ["t|t|2"])
+        self.eventually(leader, "select bool_and(state = 'settled'), count(*) > 5, max(cardinality(nodes)) from phantom.shards", ["t|t|3"])
         self.check_distributed_joins([leader, *nodes])
         with self.racing(nodes[0], leader):
             for node in (leader, *nodes):

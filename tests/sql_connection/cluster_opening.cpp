@@ -105,9 +105,8 @@ TEST_CASE("a later version migrates from a follower, and its tables are placed a
     bank_database& earlier = cluster.nodes.at(cluster.follower(1));
     earlier.insert(account{1, 5});
     REQUIRE(comes_true([&] {
-        return text_of_query(
-                   earlier, "select count(*) from phantom.shards where cardinality(nodes) = 2 and state = 'settled'") !=
-               "0";
+        return text_of_query(earlier,
+                             "select count(*) from phantom.shards where raft_group > 0 and state = 'settled'") != "0";
     }));
     pdb::connection(earlier).run("select phantom.split('accounts', 100)");
 

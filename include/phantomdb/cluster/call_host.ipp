@@ -16,7 +16,7 @@ namespace phantomdb::cluster {
 namespace {
 
 constexpr std::chrono::milliseconds call_tick{100};
-constexpr std::chrono::seconds idle_worker_lifetime{10}, catch_up_limit{2};
+constexpr std::chrono::seconds idle_worker_lifetime{10};
 
 bool is_between_groups(call_kind kind) { return kind == call_kind::about_group || kind == call_kind::leads_group; }
 
@@ -36,9 +36,7 @@ call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& s
                [this] { node_.wait_for_reads(group_limits().patience, {}, true); }},
               services),
       participant_(*this, shard, groups_.root()),
-      shards_(*this, shard, new_process_number(), std::move(questions),
-              {[this] { node_.wait_for_reads(catch_up_limit); },
-               [this](std::string const& text) { node_.tell_trouble(text); }}) {
+      shards_(*this, shard, new_process_number(), std::move(questions)) {
     groups_.send_requests_by(shards_.serve_groups(
         [this](std::string_view request, mvcc::interrupt const& cancel) { return groups_.answer(request, cancel); }));
     ticker_ = std::thread([this] { keep_time(); });

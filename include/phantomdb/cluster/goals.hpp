@@ -60,7 +60,7 @@ struct placement_goals {
     std::optional<failure_domain> survive;
     std::optional<std::int64_t> replace_after_ms;
     std::set<raft::node_id> draining;  ///< with their incarnations: a number that is used again does not drain
-    /// Of each shard. Nothing: there are no shards, and never have been. 0: as many as there are nodes.
+    /// The replicas of each shard; 0 stands for all nodes. With a value, every table leaves the root group.
     std::optional<std::uint32_t> copies{};
     std::optional<std::uint64_t> shard_bytes{};
 

@@ -1,6 +1,6 @@
 /// @file Defines `placed_rows`: what queries need to know about a snapshot whose rows lie on several nodes.
 ///
-/// `shard_rows` implements it for the shards of one log, and `group_snapshot` for several Raft groups. Queries give the
+/// `shard_rows` implements it for legacy shards, and `group_snapshot` for several Raft groups. Queries give the
 /// same results without it, but make more calls and move more rows.
 #pragma once
 

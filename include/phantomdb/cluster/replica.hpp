@@ -77,7 +77,7 @@ public:
     virtual bool hold_writers(bool) { return true; }
     virtual void hear_call(node_id /*from*/, std::string_view) {}
 
-    // For shards (cluster/shards/shard_node.hpp). These may not wait either.
+    // For shards, and the WAL archive. These may not wait either.
 
     virtual bool has_shards() const { return false; }
     /// Whether an incarnation of `node` other than that one has the only copy of a shard.

@@ -15,7 +15,7 @@ namespace phantomdb {
 
 namespace detail {
 
-/// Follows the scans of plans, and finds out whether all of them are for the same home (cluster/shards/shard_map.hpp).
+/// Follows the scans of plans, and finds out whether all of them are for the same home (cluster/groups/map.hpp).
 class home_finder {
 public:
     constexpr void add_tables(array_view<table_shape const*> tables) { known_.append(tables); }

@@ -354,21 +354,10 @@ public:
         continues_epoch_ = true;
     }
 
-    // ---- for a filter that puts rows into the store which are in no log ----
-
     /// Nothing is applied while the caller keeps this.
     [[nodiscard]] std::unique_lock<std::mutex> pause_applying() { return applier_.pause(); }
     /// Requires `pause_applying`.
     std::vector<key_watch*>& key_watches() { return applier_.watches(); }
-    /// A checkpoint that has those rows in all engines.
-    void checkpoint_unlogged()
-        requires(in_files && has_engines)
-    {
-        checkpoint();
-        auto const paused = checkpoints_.pause();
-        if (!store_.has_engines()) return;
-        for (codec::engine const each : {codec::engine::lsm, codec::engine::hash}) store_.make_durable(each);
-    }
 
 private:
     static constexpr bool has_any_log = std::same_as<Log, storage::any_log>;

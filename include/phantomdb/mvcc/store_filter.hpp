@@ -1,5 +1,5 @@
 /// @file Defines `store_filter`: what stands between the log and a store that may keep only some of the keys.
-/// cluster/shards/local_shards.hpp is the model. Embedded programs and single servers have none.
+/// cluster/shards/legacy/local_shards.hpp is the model. Embedded programs and single servers have none.
 #pragma once
 
 #include <phantomdb/storage/write_batch.hpp>

@@ -1,4 +1,4 @@
-/// @file Defines `find_fragments`: the parts of a plan that can run on the nodes that hold their rows. docs/internals/shards.md has the reasons.
+/// @file Defines `find_fragments`: the parts of a plan that can run on the nodes that hold their rows. See docs/internals/distributed-queries.md.
 ///
 /// A *piece* is what one shard has of tables that are cut alike. A *fragment* is a subtree of a plan whose rows are those that it gives for
 /// each piece alone, put together.

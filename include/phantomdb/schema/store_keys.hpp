@@ -25,7 +25,7 @@ inline constexpr object_id cluster_goals_id = 9;
 /// Sagas, their definitions and their queue (instance/sagas/records.hpp).
 inline constexpr object_id sagas_id = 10;
 // 11: mvcc/feed_records.hpp
-/// Which nodes keep which keys (cluster/shards/shard_map.hpp).
+/// The shard map of earlier releases (cluster/shards/legacy/shard_map.hpp).
 inline constexpr object_id shard_map_id = 12;
 /// Logical replication slots (table/feed/slot_records.hpp).
 inline constexpr object_id replication_slots_id = 13;

@@ -1,7 +1,7 @@
 #include <phantomdb/cluster/first_node.hpp>
 #include <phantomdb/cluster/node_file.hpp>
 #include <phantomdb/cluster/resting_log.hpp>
-#include <phantomdb/cluster/shards/local_shards.hpp>
+#include <phantomdb/cluster/shards/legacy/local_shards.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/groups/group_replay.hpp>
 #include <phantomdb/instance/backup_steps.hpp>

@@ -20,7 +20,7 @@ public:
     mvcc::transaction_options route(mvcc::transaction_options options) const override { return options; }
     void prepare_schema_change(exec::sql_transaction& transaction, schema::catalog const& next,
                                exec::own_definitions const& changes) const override {
-        ddl::update_shard_map(shared_, transaction, *changes.base, *changes.base, next, changes.objects);
+        ddl::update_shard_map(shared_, transaction, *changes.base, next, changes.objects);
     }
     void defer_table_locks(exec::sql_transaction& transaction, bool defers) const override {
         cluster::distributed_transaction::of(transaction)->defer_table_locks(defers);

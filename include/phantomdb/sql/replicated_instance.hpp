@@ -64,6 +64,7 @@ public:
     ~replicated_instance() override { stop(); }  // also where opening fails half-way
 
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
+    cluster::legacy_node<storage::database_store>& legacy_shards() { return shards().legacy(); }
     cluster::group_node& groups() { return calls_.groups(); }
     node_questions& questions() { return questions_; }
     group_requests& group_wishes_heard() { return group_requests_; }
@@ -141,11 +142,12 @@ public:
     }
     raft::log_index write_image(std::string const& file, raft::log_index applied) override {
         using enum cluster::image_release;
-        auto const draft = shards().draft_image(applied);
+        auto const draft = legacy_shards().draft_image(applied);
         cluster::image_release verdict;
-        while ((verdict = shards().judge(draft)) == awaited) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+        while ((verdict = legacy_shards().judge(draft)) == awaited)
+            std::this_thread::sleep_for(std::chrono::milliseconds(20));
         if (verdict == refused) {
-            std::string const late = std::to_string(cluster::number_of(shards().holding_up(draft)));
+            std::string const late = std::to_string(cluster::number_of(legacy_shards().holding_up(draft)));
             throw error(
                 errc::object_not_in_prerequisite_state,
                 "node " + late +
@@ -173,7 +175,7 @@ public:
     }
     void hear_call(cluster::node_id from, std::string_view bytes) override { calls_.hear(from, bytes); }
 
-    bool has_shards() const override { return !calls_.shards().map()->empty(); }
+    bool has_shards() const override { return !calls_.shards().legacy().map()->empty(); }
     bool would_replace_last_copy(cluster::node_id joiner) const override {
         auto const is_replaced = [&](auto const& entry) {
             auto const& replicas = entry.second.replicas;
@@ -182,14 +184,14 @@ public:
         };
         if (calls_.groups().is_active() && std::ranges::any_of(calls_.groups().map()->groups(), is_replaced))
             return true;
-        auto const map = calls_.shards().map();
+        auto const map = calls_.shards().legacy().map();
         return std::ranges::any_of(map->shards(), [&](cluster::placed_shard const& shard) {
             return !shard.is_everywhere && shard.holders.size() == 1 && !shard.holders.contains(joiner) &&
                    cluster::number_of(*shard.holders.begin()) == cluster::number_of(joiner);
         });
     }
     raft::log_index log_floor() const override {
-        return std::min(calls_.shards().log_floor(), archive_floor_ ? archive_floor_->load() : raft::no_limit);
+        return std::min(calls_.shards().legacy().log_floor(), archive_floor_ ? archive_floor_->load() : raft::no_limit);
     }
     void note_distances(std::map<cluster::node_id, unsigned> members) override {
         auto const nodes = members | std::views::keys;
@@ -205,8 +207,7 @@ private:
     }
 
     /// See `cluster::shard_services`.
-    std::string answer_question(std::string_view question, exec::sql_view const& view, cluster::shard_map const&,
-                                mvcc::interrupt const& cancel) {
+    std::string answer_question(std::string_view question, exec::sql_view const& view, mvcc::interrupt const& cancel) {
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
         if (node_questions::recognizes(question)) return questions_.answer(question, cancel);
         if (group_requests::recognizes(question)) return group_requests_.answer(question, group_statuses());

@@ -140,7 +140,6 @@ public:
     std::shared_ptr<routes const> whereabouts() const;
     bool has_engines() const;
     std::optional<std::string> copy_piece(std::uint32_t object, std::string const& from, std::size_t rows);
-    void put_unlogged(write_batch const& rows);
     void make_durable(engine where);
 
 private:

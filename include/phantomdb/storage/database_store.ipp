@@ -142,7 +142,6 @@ bool database_store::has_engines() const { return engines_->has_engines(); }
 std::optional<std::string> database_store::copy_piece(std::uint32_t object, std::string const& from, std::size_t rows) {
     return engines_->copy_piece(object, from, rows);
 }
-void database_store::put_unlogged(write_batch const& rows) { engines_->put_unlogged(rows); }
 void database_store::make_durable(engine where) { engines_->make_durable(where); }
 
 }  // namespace phantomdb::storage

@@ -18,7 +18,7 @@ struct node_process::services {
         : calls(host, host.id_, host.world_.random()),
           groups(host, host.id_, host.world_.random(), root.parts(), host, host.world_.plan.limits),
           leader_side(host, root.shard(), groups.root()),
-          shards(host, root.shard(), host.world_.random(), {}, {root.parts().read_barrier}) {
+          shards(host, root.shard(), host.world_.random(), {}) {
         groups.send_requests_by(shards.serve_groups([this](std::string_view request, mvcc::interrupt const& cancel) {
             return groups.answer(request, cancel);
         }));

@@ -1,7 +1,7 @@
 // Applies the log of a `raft_group` to a real store, and serves that store's commits and read barriers.
 #include "cluster/groups_simulation/raft_model.hpp"
 
-#include <phantomdb/cluster/shards/local_shards.hpp>
+#include <phantomdb/cluster/shards/legacy/local_shards.hpp>
 #include <phantomdb/storage/image.hpp>
 
 namespace phantomdb::test::groups {

@@ -9,10 +9,11 @@
 /// 6. Leaders are in their region, and are spread evenly. Of two equal nodes, the root group's leader leads fewer.
 #pragma once
 
+#include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/cluster/groups/map.hpp>
-#include <phantomdb/cluster/shards/balance_picture.hpp>
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -20,6 +21,24 @@
 #include <vector>
 
 namespace phantomdb::cluster {
+
+/// They are ordered from best to worst.
+enum class node_state : std::uint8_t {
+    ready,    ///< It is reachable, and has nearly all of the log.
+    slow,     ///< It lags, or was unreachable for a moment. It keeps its replicas, but gets no new ones.
+    silent,   ///< It is unreachable, but its replicas still count.
+    overdue,  ///< It has been unreachable for longer than `replace_after`.
+    gone,     ///< It will never return with its rows.
+};
+
+struct node_picture {
+    raft::node_id node = raft::nobody;
+    place where{};
+    node_state state = node_state::ready;
+    bool is_draining = false;
+
+    friend bool operator==(node_picture const&, node_picture const&) = default;
+};
 
 using group_records = std::map<group_id, group_record>;
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/moment_reads.hpp>
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/cluster/shards/part_cursor.hpp>
-#include <phantomdb/cluster/shards/row_cache.hpp>
 #include <phantomdb/mvcc/staging/records.hpp>
 
 #include <algorithm>

@@ -21,7 +21,7 @@ bool was_removed(Snapshot const& root, group_id group) {
 /// transaction therefore holds no lock for them.
 template <class Transaction>
 std::uint64_t take_shard_numbers(Transaction transaction, std::uint64_t count) {
-    constexpr std::uint64_t reserved = 100'000;  // The shards of cluster/shards/ count from 1.
+    constexpr std::uint64_t reserved = 100'000;  // Legacy shards count from 1.
     transaction.lock(last_shard_key());
     auto const stored = transaction.latest(last_shard_key());
     std::uint64_t const last = stored ? mvcc::load_big_endian<std::uint64_t>(*stored) : reserved;

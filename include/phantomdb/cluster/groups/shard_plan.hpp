@@ -4,15 +4,14 @@
 /// 1. A table gets the rules that its definition asks for. Without a reason, it stays in the root group.
 /// 2. A family that is placed by region is split at its regions.
 /// 3. A range that is divided by hash is spread evenly over the open groups.
-/// 4. Shards leave surplus groups, and leave the root group if there are others.
-/// 5. A shard that is too large is split in the middle.
+/// 4. A shard that is too large is split in the middle, before any group has to take it whole.
+/// 5. Shards leave surplus groups, and leave the root group if there are others.
 /// 6. Load moves from the busiest group to the least busy one. Rising keys are spread by hash.
 /// 7. Idle shards move from the largest group to the smallest one.
 /// 8. Small neighbors merge.
 #pragma once
 
 #include <phantomdb/cluster/groups/map_change.hpp>
-#include <phantomdb/cluster/shards/table_wishes.hpp>
 
 #include <cstddef>
 #include <cstdint>
@@ -42,6 +41,11 @@ struct wanted_table {
     bool is_hashed = false, is_by_region = false;
 };
 
+/// The homes in [from, to) belong in `region`.
+struct region_span {
+    std::string from, to, region;
+};
+
 struct rebalance_picture {
     std::shared_ptr<group_map const> map;
     std::vector<wanted_table> tables;          ///< A table comes after the one whose family it joins.
@@ -49,6 +53,7 @@ struct rebalance_picture {
     std::size_t nodes = 0, copies = 0;         ///< The nodes stay in the cluster, and a group has so many replicas.
     std::optional<std::uint32_t> groups_goal;  ///< See `placement_goals::groups`.
     std::uint64_t shard_size = 0;
+    bool places_all_tables = false;  ///< The goal `copies` is set, so no table should stay on every node.
 
     /// These are the last periods, the oldest first. There are none unless all groups have reported for long enough.
     std::vector<load_period> periods;

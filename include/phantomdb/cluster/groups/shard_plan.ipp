@@ -66,7 +66,7 @@ rebalance_plan shard_planner::plan() const {
     if (awaits_groups_ || plan.retired || plan.wanted_groups > 0) return plan;
     for (auto const rule :
          {&shard_planner::place_table, &shard_planner::split_regions, &shard_planner::spread_hashes,
-          &shard_planner::empty_groups, &shard_planner::split_large_shard, &shard_planner::balance_load,
+          &shard_planner::split_large_shard, &shard_planner::empty_groups, &shard_planner::balance_load,
           &shard_planner::balance_bytes, &shard_planner::merge_shards}) {
         plan.step = (this->*rule)();
         if (plan.step) break;
@@ -157,8 +157,9 @@ void shard_planner::count_groups(rebalance_plan& plan) const {
 bool shard_planner::has_reason_to_place(wanted_table const& table) const {
     std::uint32_t const family = table.rules.at(table.table).family;
     if (map_.rule_of(table.table) != nullptr || !map_.shards_of(family).empty()) return true;
-    return has_groups_ && (picture_.groups_goal > 1U || hashed_families_.contains(family) ||
-                           regional_families_.contains(family) || demanding_families_.contains(family));
+    return has_groups_ &&
+           (picture_.places_all_tables || picture_.groups_goal > 1U || hashed_families_.contains(family) ||
+            regional_families_.contains(family) || demanding_families_.contains(family));
 }
 
 shard_planner::step shard_planner::place_table() const {
@@ -263,7 +264,7 @@ shard_planner::step shard_planner::spread_range(shard_range range) const {
     return next;
 }
 
-// ---- rule 5 ----
+// ---- rule 4 ----
 
 shard_planner::step shard_planner::split_large_shard() const {
     for (shard_range const range : ranges_) {

@@ -118,7 +118,7 @@ shard_planner::step shard_planner::move_load(group_id source, group_id target, s
     return next;
 }
 
-// ---- rule 4 ----
+// ---- rule 5 ----
 
 shard_planner::step shard_planner::empty_groups() const {
     for (shard_range const range : ranges_) {

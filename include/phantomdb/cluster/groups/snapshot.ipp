@@ -5,7 +5,7 @@
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
-#include <phantomdb/cluster/shards/row_cache.hpp>
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/mvcc/options.hpp>
 

@@ -4,7 +4,7 @@
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
-#include <phantomdb/cluster/shards/row_cache.hpp>
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/archive.hpp>
 
 #include <algorithm>

@@ -4,11 +4,10 @@
 /// 2. Who waits sends a `probe` now and then. The holder says `working`; nothing while it has not applied enough; or `missing`, and only
 ///    then the request is repeated. `missing` arrives after any answer already sent, so a slow link does not fill up with copies.
 /// 3. A long answer comes in parts, each asked for by `more`.
-/// 4. Every node sends all others a `report` a few times a second.
+/// 4. While the root group has legacy shards, every node sends all others a `report` a few times a second.
 #pragma once
 
 #include <phantomdb/cluster/calls.hpp>
-#include <phantomdb/cluster/shards/fill_gate.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/raft/ids.hpp>
 #include <phantomdb/storage/write_batch.hpp>
@@ -61,7 +60,7 @@ inline void send_about_shards(call_surroundings& around, raft::node_id to, shard
     around.send(to, outer);
 }
 
-/// After each kind: its answer.
+/// After each kind: its answer. Only `question` and `group` are used without legacy shards (legacy/messages.hpp).
 enum class request_kind : std::uint8_t {
     keys,         ///< `found_keys`
     page,         ///< `row_page`, of [from, to)
@@ -90,27 +89,9 @@ struct shard_request {
     }
 };
 
-struct found_key {
-    bool is_there = false;
-    std::string value;
-    storage::lsn_type lsn = 0;     ///< where it was written
-    std::string gap_from, gap_to;  ///< for a key that is not there: a range around it that has no key at all
-
-    template <class Archive>
-    void serialize(Archive& a, unsigned) {
-        a & is_there & value & lsn & gap_from & gap_to;
-    }
-};
-
-struct found_keys {
-    storage::lsn_type read_at = 0;
-    std::vector<found_key> keys;
-
-    template <class Archive>
-    void serialize(Archive& a, unsigned) {
-        a & read_at & keys;
-    }
-};
+inline error unknown_request() {
+    return error(errc::feature_not_supported, "another node does not know this kind of request");
+}
 
 struct row_page {
     std::string rows;      ///< in the order of reading, each: varint length · key · varint length · value · varint LSN
@@ -122,29 +103,6 @@ struct row_page {
     }
 };
 
-struct shard_report {
-    raft::log_index applied = 0;
-    storage::lsn_type newest = 0;                         ///< no snapshot that the node opens from now on is older
-    std::vector<storage::lsn_type> snapshots;             ///< that are open, rising
-    std::set<raft::node_id> former_holders;               ///< nodes off the map that these snapshots still need
-    std::set<std::uint64_t> fills_done;                   ///< whole and durable, and not promoted yet
-    std::map<std::uint64_t, std::uint64_t> bytes_filled;  ///< by fill
-    fill_promise promise;
-    bool has_map = false;
-    bool is_answer = false;  ///< to a report, from a node that has no map, or does not know the other as a member
-
-    template <class Archive>
-    void serialize(Archive& a, unsigned) {
-        a & applied & newest & snapshots & fills_done & bytes_filled & promise & has_map & is_answer & former_holders;
-    }
-};
-
-struct heard_report {
-    std::chrono::milliseconds age{};
-    shard_report said;
-    std::chrono::milliseconds stuck_for{};  ///< how long it has been behind without applying anything
-};
-
 struct shard_limits {
     using milliseconds = std::chrono::milliseconds;
 
@@ -153,9 +111,8 @@ struct shard_limits {
     milliseconds report_interval{190};
     /// The snapshots of a node that is silent for so long are not kept any more, nor is a past for one that is twice as far behind.
     milliseconds silence{5000};
-    milliseconds least_past{300};         ///< for the snapshots of a node whose first report is on its way
-    milliseconds older_snapshots{10000};  ///< how long a finished fill waits for them
-    milliseconds image_wait{2000};        ///< for the nodes on the map of an image
+    milliseconds least_past{300};   ///< for the snapshots of a node whose first report is on its way
+    milliseconds image_wait{2000};  ///< for the nodes on the map of an image
     std::size_t part_bytes = std::size_t{1} << 20;
     std::size_t first_page_bytes = std::size_t{8} << 10, page_bytes = std::size_t{512} << 10;
     std::size_t stretch_bytes = std::size_t{64} << 10;  ///< see `past`

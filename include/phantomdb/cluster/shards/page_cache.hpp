@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/shards/messages.hpp>
 #include <phantomdb/codec/varint.hpp>
+#include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/slice.hpp>
 
 #include <algorithm>
@@ -19,6 +20,21 @@ namespace phantomdb::cluster {
 
 /// Keys [first, second).
 using key_range = std::pair<std::string, std::string>;
+
+/// The smaller of two upper bounds, of which an empty one is the end.
+inline std::string_view nearer_end(std::string_view a, std::string_view b) {
+    return a.empty() ? b : b.empty() ? a : std::min(a, b);
+}
+
+/// `bytes` in a buffer of their own, which lives as long as the value's pin.
+inline storage::stored_value pinned_value(std::string bytes, storage::lsn_type lsn) {
+    struct buffer : storage::pinned_bytes {
+        std::string bytes;
+    };
+    auto* const made =
+        new buffer{{{0}, [](storage::pinned_bytes* last) { delete static_cast<buffer*>(last); }}, std::move(bytes)};
+    return {made->bytes, lsn, storage::byte_pin(*made)};
+}
 
 inline error unreadable_answer() { return error(errc::data_corrupted, "the answer of another node cannot be read"); }
 

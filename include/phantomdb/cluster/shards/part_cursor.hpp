@@ -3,7 +3,6 @@
 
 #include <phantomdb/cluster/shards/messages.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
-#include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/cluster/shards/messages.hpp>
-#include <phantomdb/cluster/shards/shard_map.hpp>
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
 
@@ -39,12 +39,12 @@ public:
         : around_(around), self_(self), process_(process), limits_(limits) {}
 
     /// Those that answer first, then by distance. Equal ones in an order that differs by node and shard, which spreads the reads.
-    std::vector<raft::node_id> by_preference(placed_shard const& shard) const {
-        std::vector<raft::node_id> nodes(shard.holders.begin(), shard.holders.end());
+    std::vector<raft::node_id> by_preference(std::set<raft::node_id> const& holders, std::uint64_t shard) const {
+        std::vector<raft::node_id> nodes(holders.begin(), holders.end());
         std::lock_guard const hold(mutex_);
         std::ranges::sort(nodes, {}, [&](raft::node_id node) {
             auto const known = distances_.find(node);
-            std::uint64_t const trio[] = {self_, shard.number, node};
+            std::uint64_t const trio[] = {self_, shard, node};
             return std::tuple(node != self_, suspects_.contains(node), known != distances_.end() ? known->second : 0,
                               codec::hash64({reinterpret_cast<char const*>(trio), sizeof trio}));
         });

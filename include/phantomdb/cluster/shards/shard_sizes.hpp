@@ -3,13 +3,12 @@
 /// Bytes are those of keys and values, before an engine compresses or pads them. All functions throw what the view throws.
 #pragma once
 
-#include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/key.hpp>
+#include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
 #include <cstdint>
-#include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -27,15 +26,6 @@ struct shard_size {
     std::vector<shard_piece> pieces;
     std::uint64_t keys = 0, bytes = 0;
 };
-
-/// By the numbers of the shards.
-inline std::map<std::uint64_t, std::vector<map_span const*>> spans_by_shard(shard_map const& map) {
-    std::map<std::uint64_t, std::vector<map_span const*>> spans;
-    for (map_span const& span : map.spans()) {
-        if (span.shard != nullptr) spans[span.shard->number].push_back(&span);
-    }
-    return spans;
-}
 
 /// Adds the keys of [from, to) to `size`. Costs a short scan and an estimate for each object that has some.
 template <class View>
@@ -59,19 +49,6 @@ void measure_span(View const& view, std::string from, std::string_view to, shard
         size.pieces.push_back(std::move(piece));
     } while (!from.empty() && (to.empty() || from < to));
 }
-
-template <class View>
-shard_size measure_shard(View const& view, std::vector<map_span const*> const& spans) {
-    shard_size size;
-    bool const has_chunks = view.get(codec::split_rows_key).has_value();  // Each span can cost an RPC.
-    for (map_span const* const span : spans) {
-        if (has_chunks || !codec::is_chunk_key(span->from)) measure_span(view, span->from, span->to, size);
-    }
-    return size;
-}
-
-/// Shortens a home to the start of the rows that have to stay together with it.
-using cut_rule = std::function<std::string(std::string_view home)>;
 
 namespace detail {
 
@@ -118,48 +95,5 @@ std::string key_at_rank(View const& view, shard_piece const& piece, std::uint64_
 }
 
 }  // namespace detail
-
-/// A home near the middle of a shard, with rows on both sides. Nothing where all of its rows have to stay together.
-/// The start of a table is preferred to a key inside it.
-template <class View>
-std::optional<std::string> middle_home(View const& view, shard_map const& map, shard_size const& size,
-                                       cut_rule const& cut) {
-    struct family {
-        std::uint64_t bytes = 0;
-        shard_piece const* largest = nullptr;
-        std::string first_home;
-    };
-    std::map<std::uint32_t, family> families;  // by root
-    for (shard_piece const& piece : size.pieces) {
-        std::string const home = map.home_of(piece.first);
-        family& its = families[storage::object_of(home)];
-        its.bytes += piece.bytes;
-        if (its.largest == nullptr || home < its.first_home) its.first_home = home;
-        if (its.largest == nullptr || piece.bytes > its.largest->bytes) its.largest = &piece;
-    }
-    if (families.empty()) return std::nullopt;
-    std::uint64_t before = 0;
-    auto middle = families.begin();
-    for (; 2 * (before + middle->second.bytes) < size.bytes; ++middle) before += middle->second.bytes;
-    auto const& [root, its] = *middle;
-    std::uint64_t const behind = size.bytes - before - its.bytes;
-    std::optional<std::string> border;
-    if (families.size() > 1) border = storage::object_prefix(before >= behind ? root : std::next(middle)->first);
-    if (border && 3 * std::max(before, behind) >= size.bytes) return border;
-
-    shard_piece const& piece = *its.largest;
-    double const share = static_cast<double>(size.bytes / 2 - before) / static_cast<double>(its.bytes);
-    auto const cut_of = [&](std::string_view key) {
-        std::string const home = map.home_of(codec::is_chunk_key(key) ? codec::row_key_of_chunk(key) : key);
-        return cut ? cut(home) : home;
-    };
-    std::string const home =
-        cut_of(detail::key_at_rank(view, piece, static_cast<std::uint64_t>(share * static_cast<double>(piece.keys))));
-    if (home > its.first_home) return home;
-    // The first rows that stay together reach beyond the middle.
-    std::string const rest = codec::prefix_end(piece.first.substr(0, schema::id_bytes) + home.substr(schema::id_bytes));
-    auto const next = rest < piece.to ? detail::first_key(view.scan(rest, piece.to)) : std::nullopt;
-    return next ? std::optional(cut_of(*next)) : border;
-}
 
 }  // namespace phantomdb::cluster

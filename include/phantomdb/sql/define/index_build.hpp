@@ -10,9 +10,10 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/map.hpp>
-#include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/cluster/shards/legacy/shard_map.hpp>
 #include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
+#include <phantomdb/sql/index/abandoned_builds.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/worker_quotas.hpp>
 #include <phantomdb/storage/spill/record_sorter.hpp>
@@ -26,25 +27,6 @@
 #include <vector>
 
 namespace phantomdb::sql {
-
-/// Erases by `transaction`, a new one, what there is of indexes that did not come to be: of all with a record that nobody is building, or
-/// only of `some`. Throws as a commit does.
-inline void erase_unfinished(exec::sql_transaction transaction, std::vector<schema::object_id> const* some = nullptr) {
-    for (schema::object_id index : exec::unfinished_indexes(transaction.view())) {
-        if (some != nullptr && std::ranges::find(*some, index) == some->end()) continue;
-        std::string const record = exec::unfinished_index_key(index);
-        if (!transaction.lock(record, mvcc::lock_mode::update, mvcc::lock_wait::skip) || !transaction.latest(record))
-            continue;
-        transaction.erase_span(storage::object_prefix(index), storage::object_end(index));
-        schema::object_id const chunks = index | codec::chunk_object_bit;
-        transaction.erase_span(storage::object_prefix(chunks), storage::object_end(chunks));
-        transaction.erase(codec::engine_record_key(index));
-        if (transaction.latest(codec::shape_record_key(index))) transaction.erase(codec::shape_record_key(index));
-        if (transaction.latest(cluster::place_key(index))) transaction.erase(cluster::place_key(index));
-        transaction.erase(record);
-    }
-    transaction.commit();
-}
 
 class index_build {
 public:
@@ -70,9 +52,7 @@ public:
             session.transaction()->erase(rule);
         begin_part();
         part_->put(exec::unfinished_index_key(object), {});
-        // Nodes keep or drop the entries as they are committed, so the map has to say now where they belong.
-        if (auto const root = session.transaction()->latest(cluster::place_key(object)))
-            part_->put(cluster::place_key(object), *root);
+        cluster::keep_off_legacy_shards(*part_, object);
         if (method != schema::engine::btree)
             part_->put(codec::engine_record_key(object), codec::engine_record_value(codec::stored_in(method)));
         if (auto const shape = session.transaction()->latest(codec::shape_record_key(object)))

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/group_verdicts.hpp>
+#include <phantomdb/cluster/shards/legacy/verdicts.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
@@ -102,8 +103,9 @@ readings::readings(instance::shared_state& shared)
     auto const catalog = shared.catalog.current();
     for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage.database(id);
     if (shared.replica) group = shared.replica->status();
-    if (group) unmet_goals = cluster::judge_goals(group->picture, *shared.replicated->shards().map());
     if (group) {
+        unmet_goals = cluster::judge_all_goals(group->picture);
+        cluster::judge_legacy_shards(group->picture, *shared.replicated->legacy_shards().map(), unmet_goals);
         group_survey const survey(shared, false);
         cluster::judge_raft_groups(group->picture, survey.map->groups(), survey.facts, unmet_goals);
     }

@@ -1,4 +1,4 @@
-/// @file Defines `balancer`: the thread that runs the `cluster::shard_steward` while its node leads. Private to the library.
+/// @file Defines `balancer`: the thread that looks after the Raft groups and shards while its node leads. Private to the library.
 #pragma once
 
 #include <phantomdb/sql/instance_state.hpp>

@@ -1,20 +1,16 @@
 /// @file Defines what sql/shards/balancer.hpp declares.
 #pragma once
 
-#include <phantomdb/cluster/shards/shard_steward.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
-#include <phantomdb/sql/shards/families.hpp>
 #include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/legacy/conversion.hpp>
 #include <phantomdb/sql/shards/rebalancer.hpp>
 
-#include <algorithm>
 #include <chrono>
 #include <exception>
-#include <memory>
 #include <optional>
-#include <set>
-#include <tuple>
+#include <string>
 #include <utility>
 
 namespace phantomdb::sql {
@@ -25,17 +21,14 @@ namespace {
 class balancing_term {
 public:
     explicit balancing_term(instance::shared_state& shared)
-        : shared_(shared),
-          steward_(std::chrono::milliseconds(shared.configuration.number("phantomdb.election_timeout"))),
-          groups_(shared),
-          rebalancer_(shared) {}
+        : shared_(shared), legacy_(shared), groups_(shared), rebalancer_(shared) {}
 
     /// Returns true while the map changes.
     bool round() {
         // One of the two may fail for long, because a node or a group is down, and must not hold up the other.
         std::exception_ptr failure;
         bool is_busy = false;
-        for (auto const part : {&balancing_term::balance_groups, &balancing_term::balance_copies}) {
+        for (auto const part : {&balancing_term::balance_groups, &balancing_term::release_legacy_replicas}) {
             try {
                 is_busy = (this->*part)() || is_busy;
             } catch (std::exception const&) {
@@ -48,70 +41,21 @@ public:
 
 private:
     bool balance_groups() {
-        cluster::group_picture const root = shared_.replica->status().picture;
+        cluster::group_picture root = shared_.replica->status().picture;
         if (root.leader != shared_.replica->id()) return false;
+        // Rows can leave legacy shards only for another group. They return afterwards if the goal says so.
+        if (root.goals.groups == 1U && !shared_.replicated->legacy_shards().map()->empty())
+            root.goals.groups = automatic_groups;
         rebalancer_.round(root, groups_);
         return groups_.round(root);
     }
 
-    /// Places the copies of the root group's own rows.
-    bool balance_copies() {
-        auto& shards = shared_.replicated->shards();
-        auto const map = shards.map();
-        cluster::replica_status const status = shared_.replica->status();  // after the map: see `picture_nodes`
-        cluster::group_picture const& group = status.picture;
-        if (group.leader != shared_.replica->id()) return false;
-        if (group.goals.copies) follow_catalog(map, group);
-        auto const now =
-            std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch());
-        auto laggards = shards.laggards();
-        laggards.merge(limit_log(status, now));
-        exec::sql_view const root_rows(shared_.shard->with_staged(shared_.shard->stored()), {}, nullptr);
-        auto const plan =
-            steward_.plan(root_rows, *map, cluster::picture_nodes(*map, group, shards.reports(), laggards), group.goals,
-                          wishes_, now);
-        if (!plan) return false;
-        auto transaction = shared_.shard->begin();
-        if (cluster::carry_out(transaction, *map, *plan)) transaction.commit();
-        return true;
-    }
-
-    /// The log is in memory, too, so it cannot wait for a node for ever. Returns the nodes that are to leave the map for that reason.
-    /// If it grows on, one of them has the only copy of a shard, and rows are refused.
-    std::set<raft::node_id> limit_log(cluster::replica_status const& status, std::chrono::milliseconds now) {
-        constexpr std::chrono::seconds allowed_lag{2};
-        if (now >= marked_at_ + allowed_lag) due_ = std::exchange(next_due_, status.applied), marked_at_ = now;
-        auto const bytes_of = [&](char const* name) {
-            return static_cast<std::uint64_t>(std::max<std::int64_t>(shared_.configuration.number(name), 1)) << 20;
-        };
-        std::uint64_t const usual = bytes_of("max_wal_size"), allowance = 16 * bytes_of("wal_keep_size");
-        auto& shards = shared_.replicated->shards();
-        auto late = status.log_bytes > usual + allowance ? shards.behind(due_) : std::set<raft::node_id>{};
-        bool const is_full = !late.empty() && status.log_bytes > usual + 2 * allowance;
-        shards.refuse_rows_for(is_full ? *late.begin() : raft::nobody);
-        return late;
-    }
-
-    void follow_catalog(std::shared_ptr<cluster::shard_map const> const& map, cluster::group_picture const& group) {
-        std::set<std::string> regions;
-        for (cluster::member_picture const& member : group.members) {
-            if (member.has_place()) regions.insert(member.where->region);
-        }
-        auto const catalog = shared_.catalog.settled();
-        auto sources = std::tuple(catalog->version(), map, regions);
-        if (sources == wishes_from_) return;
-        wishes_ = wishes_of(*catalog, *map, regions);
-        wishes_from_ = std::move(sources);
-    }
+    bool release_legacy_replicas() { return legacy_.round(); }
 
     instance::shared_state& shared_;
-    cluster::shard_steward steward_;
+    legacy_keeper legacy_;
     group_steward groups_;
     rebalancer rebalancer_;
-    cluster::table_wishes wishes_;
-    raft::log_index due_ = 0, next_due_ = 0;  // what this node had applied at the last two marks
-    std::chrono::milliseconds marked_at_{};
-    std::tuple<std::uint64_t, std::shared_ptr<cluster::shard_map const>, std::set<std::string>> wishes_from_;
 };
 
 }  // namespace

@@ -57,8 +57,14 @@ cluster::placement_goals read_goals(View const& view) {
     auto const record = view.get(goals_key());
     auto goals = record ? codec::unpack<cluster::placement_goals>(*record) : cluster::placement_goals{};
     if (auto const groups = view.get(groups_goal_key())) goals.groups = codec::unpack<std::uint32_t>(*groups);
+    if (goals.copies && !goals.groups) goals.groups = automatic_groups;  // Only groups can meet that goal.
     goals.avoids_two_voters = read_first_node(view) != raft::nobody;
     return goals;
+}
+
+/// Returns whether the goals ask for every table to leave the root group.
+inline bool places_all_tables(cluster::placement_goals const& goals) {
+    return goals.groups > 1U || (goals.copies && goals.groups == automatic_groups);
 }
 
 // For a superuser's session on a node. 25006 where it cannot write, 55000 while a member is of a version without goals.

@@ -81,8 +81,7 @@ public:
 
     /// Of the goal `only`, or of all that are stated.
     void warn_of_unmet_goals(std::string_view only = {}) const {
-        for (cluster::goal_verdict const& goal :
-             cluster::judge_goals(cluster::outlook(picture()), cluster::shard_map())) {
+        for (cluster::goal_verdict const& goal : cluster::judge_all_goals(cluster::outlook(picture()))) {
             if (!goal.is_stated || goal.is_met() || (!only.empty() && goal.name != only)) continue;
             session_.note(severity::warning, errc::warning,
                           "the goal " + goal.name + " = " + goal.value + " cannot be met now", goal.problem,
@@ -167,6 +166,10 @@ void set_goal(session_core& session, std::string_view name, std::optional<std::s
     change.require_upgraded_members();
     change.write();
     change.warn_of_unmet_goals(name);
+    if (name == "copies" && change.goals.copies == 2U) {
+        session.note(severity::notice, sqlstate{"00000"}, "each shard gets three replicas",
+                     "A Raft group of two would stop when either of them fails.", {});
+    }
 }
 
 void drain_node(session_core& session, raft::node_id number) {

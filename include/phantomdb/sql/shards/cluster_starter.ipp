@@ -2,7 +2,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/cluster/first_node.hpp>
-#include <phantomdb/cluster/shards/local_shards.hpp>
+#include <phantomdb/cluster/shards/legacy/local_shards.hpp>
 #include <phantomdb/cluster/switching_log.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>

@@ -1,6 +1,7 @@
 /// @file Defines the SQL functions about shards; docs/operations/shards.md says what they do. Private to the library.
 ///
-/// For a session on a node. Changes are part of its transaction, which has the map locked from then on. 55000 while there are no shards.
+/// For a session on a node. Changes are part of its transaction, which has the map locked from then on. They wait up to
+/// `phantomdb.cluster_timeout` for a table that is about to get shards, and otherwise fail with 55000 if it has none.
 #pragma once
 
 #include <phantomdb/functions/call_context.hpp>
@@ -22,7 +23,7 @@ struct written_key {
     exec::call_context& context;
 };
 
-/// Nothing for a table that is everywhere. Needs the right to read the table.
+/// Returns nothing for a table that stays in the root group. Needs the right to read the table.
 std::optional<std::uint64_t> shard_of_key(session_core& session, written_key const& key);
 
 // For superusers.
@@ -32,7 +33,7 @@ std::uint64_t split_shard(session_core& session, written_key const& key);
 void move_shard(session_core& session, std::uint64_t shard, raft::node_id from, raft::node_id to);
 void unpin_shard(session_core& session, std::uint64_t shard);
 void reset_lost_shard(session_core& session, std::uint64_t shard);
-/// Throws 55000 if the node runs and has shards, or has the only copy of one and that loss is not accepted.
+/// Throws 55000 if a shard cannot do without the node, and that loss is not accepted.
 void require_removable(session_core& session, raft::node_id number, bool accepts_loss);
 
 }  // namespace phantomdb::sql

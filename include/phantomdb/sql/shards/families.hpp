@@ -1,16 +1,11 @@
-/// @file Defines what the catalog asks of the map of shards: which tables lie together, and where they may be cut. Private to the library.
-///
-/// A *family* is the tables that have one root in the map. Their keys begin with the same columns, and cuts fall only behind those.
+/// @file Derives from the catalog which tables are colocated. Private to the library.
 #pragma once
 
-#include <phantomdb/cluster/shards/table_wishes.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
-#include <map>
+#include <algorithm>
 #include <set>
-#include <string>
 #include <vector>
 
 namespace phantomdb::sql {
@@ -65,63 +60,6 @@ inline schema::object_id parent_of(schema::catalog const& catalog, schema::table
             return parent->id;
     }
     return 0;
-}
-
-/// By root: the first columns of the family's keys. Rows that agree in them are never parted.
-inline std::map<schema::object_id, std::vector<schema::key_part>> home_columns(schema::catalog const& catalog,
-                                                                               cluster::shard_map const& map) {
-    std::map<schema::object_id, std::vector<schema::key_part>> homes;
-    for (auto const& [id, table] : catalog.tables()) {
-        if (table->primary_key() == nullptr) continue;
-        auto parts = schema::key_parts(*table, *table->primary_key());
-        if (!table->shard_by.empty()) parts.resize(std::min(parts.size(), table->shard_by.size()));
-        auto const [known, is_first] = homes.try_emplace(map.root_of(id), parts);
-        if (!is_first && parts.size() < known->second.size()) known->second = std::move(parts);
-    }
-    return homes;
-}
-
-/// `catalog` is at least as new as `map`. `regions`: those that have a node.
-inline cluster::table_wishes wishes_of(schema::catalog const& catalog, cluster::shard_map const& map,
-                                       std::set<std::string> const& regions) {
-    cluster::table_wishes wishes;
-    std::set<schema::object_id> roots, regional;
-    for (auto const& [id, table] : catalog.tables()) {
-        if (id < schema::first_user_id) continue;
-        schema::object_id const parent = parent_of(catalog, *table);
-        schema::object_id eldest = parent;
-        while (wishes.parents.contains(eldest)) eldest = wishes.parents.at(eldest);
-        if (parent != 0 && eldest != id)
-            wishes.parents[id] = parent;  // tables in a ring would follow each other for ever
-        if (table->place == schema::table_place::by_region && table->primary_key()) regional.insert(map.root_of(id));
-        for (auto const& [object, engine] : schema::engines_of(*table)) {
-            roots.insert(map.root_of(object));
-            if (table->place == schema::table_place::everywhere) wishes.everywhere.insert(object);
-        }
-    }
-    for (cluster::placed_shard const& shard : map.shards()) {
-        if (shard.is_cut_by_hand && !roots.contains(storage::object_of(shard.from)))
-            wishes.idle_cuts.insert(shard.number);
-    }
-    for (schema::object_id const root : regional) {
-        for (std::string const& region : regions) {
-            std::string from = storage::object_prefix(root);
-            codec::append_key(from, type_id::text, datum{std::string_view(region)}, {.never_null = true});
-            wishes.regions.push_back({from, codec::prefix_end(from), region});
-        }
-    }
-    wishes.cut = [homes = home_columns(catalog, map)](std::string_view home) {
-        auto const family = homes.find(storage::object_of(home));
-        if (family == homes.end()) return std::string(home);
-        std::string_view rest = home.substr(schema::id_bytes);
-        try {
-            for (schema::key_part const& part : family->second) codec::skip_key(rest, part.type, part.order);
-        } catch (error const&) {  // the key of a member that has changed its columns since it joined
-            return std::string(home);
-        }
-        return std::string(home.substr(0, home.size() - rest.size()));
-    };
-    return wishes;
 }
 
 }  // namespace phantomdb::sql

@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <thread>
@@ -43,17 +44,17 @@ public:
         cluster::object_rule const rule = wanted_rule(table);
         if (rule.family != table.id) return put_rule(table.id, rule);
         cluster::placement_goals const goals = read_goals(node_.shard->view());
-        bool const is_hashed = goals.groups > 1U || (goals.groups == automatic_groups && table.shards_by_hash);
-        if (!is_hashed) return;
-        await_groups(goals, table.place == schema::table_place::by_region);
-        if (found_family(table.id, table.place == schema::table_place::by_region)) put_rule(table.id, rule);
+        bool const is_hashed = goals.groups == automatic_groups && table.shards_by_hash;
+        if (!is_hashed && !places_all_tables(goals)) return;
+        await_groups(goals, table);
+        if (found_family(table.id, table)) put_rule(table.id, rule);
     }
 
     void place_index(schema::table_descriptor const& table, schema::index_descriptor const& index) {
         auto const table_rule = rule_of(table.id);
         if (!table_rule || has_rows_in_root(index.id)) return;
         cluster::object_rule const rule = rule_for_index(table, *table_rule, index);
-        if (rule.family != index.id || found_family(index.id, false)) put_rule(index.id, rule);
+        if (rule.family != index.id || found_family(index.id, table, true)) put_rule(index.id, rule);
     }
 
     bool is_misplaced(schema::table_descriptor const& table) const {
@@ -75,7 +76,7 @@ public:
             if (index.primary) continue;
             cluster::object_rule const rule = rule_for_index(table, *rule_of(table.id), index);
             if (rule == rule_of(index.id)) continue;
-            if (rule.family != index.id || found_family(index.id, false)) put_rule(index.id, rule);
+            if (rule.family != index.id || found_family(index.id, table, true)) put_rule(index.id, rule);
         }
     }
 
@@ -122,23 +123,45 @@ private:
 
     /// New shards keep the old ones from being copied or split meanwhile, so a family with another name is preferred.
     schema::object_id fresh_family(schema::table_descriptor const& table) {
-        bool const by_region = table.place == schema::table_place::by_region;
-        if (by_region) await_groups(read_goals(node_.shard->view()), true);
+        if (table.place == schema::table_place::by_region) await_groups(read_goals(node_.shard->view()), table);
         for (schema::object_id const name : {table.id, table.primary_key() ? table.primary_key()->id : table.id}) {
-            if (shards_of(name).empty() && found_family(name, by_region)) return name;
+            if (shards_of(name).empty() && found_family(name, table)) return name;
         }
         return rule_of(table.id)->family;
     }
 
+    /// With only the goal `copies`, a table begins as one shard, which is split as it grows.
+    static bool begins_whole(cluster::placement_goals const& goals, schema::table_descriptor const& table) {
+        return goals.copies && goals.groups == automatic_groups && !table.shards_by_hash &&
+               table.place != schema::table_place::by_region;
+    }
+    /// Returns the open group that has the table's first shard, or else the one with the fewest shards.
+    cluster::group_id first_group(cluster::group_map const& map, schema::table_descriptor const& table) const {
+        std::vector<cluster::group_id> const open = open_groups(map);
+        if (auto const rule = rule_of(table.id)) {
+            std::vector<cluster::group_shard> const own = shards_of(rule->family);
+            if (!own.empty() && std::ranges::count(open, own.front().group) > 0) return own.front().group;
+        }
+        std::map<cluster::group_id, std::size_t> counts;
+        for (cluster::group_shard const& shard : map.shards()) ++counts[shard.group];
+        return std::ranges::min(open, {}, [&](cluster::group_id group) { return counts[group]; });
+    }
+
     /// Returns false if the family has no shards and no group can take them.
-    bool found_family(schema::object_id family, bool by_region) {
+    bool found_family(schema::object_id family, schema::table_descriptor const& table, bool is_index = false) {
         if (!groups_.is_active()) return false;
         if (!shards_of(family).empty()) return true;
         if (open_groups(*groups_.map()).empty()) return false;
         transaction_.lock(cluster::group_key(cluster::group_key_kind::group_list), mvcc::lock_mode::key_share);
         auto const map = groups_.map();
         if (open_groups(*map).empty()) return false;
-        std::vector<cluster::group_shard> shards = first_shards(*map, family, by_region);
+        std::vector<cluster::group_shard> shards(1);
+        if (begins_whole(read_goals(node_.shard->view()), table)) {
+            shards.front().family = family;
+            shards.front().group = first_group(*map, table);
+        } else {
+            shards = first_shards(*map, family, !is_index && table.place == schema::table_place::by_region);
+        }
         mvcc::transaction_options options;
         options.may_be_remote = transaction_.is_remote();
         options.leader_timeout_ms = transaction_.options().leader_timeout_ms;
@@ -153,23 +176,25 @@ private:
     }
 
     /// Waits a little for the groups that a new table should use. If they do not come, the balancer moves it later.
-    void await_groups(cluster::placement_goals const& goals, bool by_region) const {
+    void await_groups(cluster::placement_goals const& goals, schema::table_descriptor const& table) const {
         constexpr std::chrono::milliseconds patience{5000}, pause{20};
         cluster::group_picture const root = node_.replica->status().picture;
         // No group can become ready while this transaction shares the list of groups.
         if (transaction_.holds_in_root(cluster::group_key(cluster::group_key_kind::group_list),
                                        mvcc::lock_mode::key_share))
             return;
+        // The upgrade of the other nodes may take hours.
+        if (!node_.replicated->legacy_shards().map()->empty()) return;
         group_wishes wishes;
-        if (by_region) wishes.regions = regions();
+        if (table.place == schema::table_place::by_region) wishes.regions = regions();
         auto const stays = [&](cluster::member_picture const& member) {
             return !member.is_overdue && !root.drains(member);
         };
         auto const nodes = static_cast<std::uint32_t>(std::ranges::count_if(root.members, stays));
         bool const has_groups = groups_.is_active() && !open_groups(*groups_.map()).empty();
         if (goals.groups == automatic_groups && !has_groups) {
-            if (nodes < 2) return;
-            wishes.groups = nodes;
+            if (nodes < 2 && !goals.copies) return;
+            wishes.groups = begins_whole(goals, table) ? 1 : nodes;
         }
         std::size_t const count = goals.groups > 1U ? *goals.groups : wishes.groups;
         auto const are_ready = [&] {

@@ -7,6 +7,7 @@
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/shards/group_commands.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
+#include <phantomdb/sql/shards/object_rules.hpp>
 #include <phantomdb/sql/shards/shard_labels.hpp>
 
 #include <algorithm>
@@ -132,6 +133,7 @@ private:
     cluster::shard_health health_of(cluster::group_shard const& shard) {
         using cluster::group_health;
         using cluster::shard_health;
+        if (shard.group == cluster::root_group && !open_groups(*map_).empty()) return shard_health::copying;
         switch (shard.group == cluster::root_group
                     ? group_health::ready
                     : cluster::health_of(root_, map_->groups().at(shard.group), facts_of(shard))) {

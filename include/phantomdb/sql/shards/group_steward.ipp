@@ -129,6 +129,11 @@ void group_steward::add_demand(cluster::groups_picture& picture, cluster::group_
         };
         auto const staying = static_cast<std::size_t>(std::ranges::count_if(picture.nodes, stays));
         if (has_hashed_table_ && picture.wanted_groups == 0 && staying > 1) want_groups(staying);
+        if (picture.goals.copies) {
+            // Without spare nodes, more groups would spread nothing, and only cause two-phase commits.
+            bool const spreads = has_hashed_table_ || staying > cluster::wanted_replicas(picture.goals, staying);
+            want_groups(spreads ? staying : 1);
+        }
         picture.wanted_groups = std::max(picture.wanted_groups, wanted_);
     } else if (goal) {
         picture.wanted_groups = *goal > 1 ? *goal : 0;

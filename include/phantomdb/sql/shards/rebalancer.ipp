@@ -6,6 +6,7 @@
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
 #include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/legacy/conversion.hpp>
 #include <phantomdb/sql/shards/rebalancer.hpp>
 #include <phantomdb/sql/shards/shard_meter.hpp>
 #include <phantomdb/sql/shards/wanted_tables.hpp>
@@ -40,6 +41,7 @@ public:
         // A cluster that never had groups, and cannot gain by them, measures nothing.
         if (!follow_cluster(root) && !node_.is_active()) return false;
         if (node_.is_active()) recover();
+        finish_conversion();
         bool const is_draining = node_.is_active() && feeds_.round();
         storage::lsn_type const position = node_.root().history().position();  // It comes before the catalog.
         follow_catalog();
@@ -54,6 +56,9 @@ public:
             owner_.wanted_groups_ = plan.wanted_groups;
             owner_.retired_ = plan.retired;
         }
+        // Manual split points come first, so that the rows between them can go to different groups.
+        if (auto split = inherit_split_points(*shared_.replicated->legacy_shards().map(), picture_))
+            plan.step = std::move(split);
         if (!plan.step) {
             picture_.is_balancing = false;
             return is_draining;
@@ -90,12 +95,20 @@ private:
             return !member.is_overdue && !root.drains(member);
         };
         auto const nodes = static_cast<std::size_t>(std::ranges::count_if(root.members, stays));
-        auto known = std::tie(picture_.nodes, picture_.copies, picture_.groups_goal, picture_.shard_size);
+        auto known = std::tie(picture_.nodes, picture_.copies, picture_.groups_goal, picture_.shard_size,
+                              picture_.places_all_tables);
         std::tuple const current(nodes, cluster::wanted_replicas(root.goals, nodes), root.goals.groups,
-                                 root.goals.shard_size());
+                                 root.goals.shard_size(), places_all_tables(root.goals));
         has_news_ |= known != current;
         known = current;
         return picture_.groups_goal == 0U && picture_.nodes > picture_.copies;
+    }
+
+    void finish_conversion() {
+        if (clock::now() < next_conversion_) return;
+        next_conversion_ = clock::now() + period_;  // After a failure, the next rounds balance the groups.
+        if (drop_legacy_shards(shared_)) log("the shards of the earlier release are converted");
+        next_conversion_ = {};
     }
 
     void follow_catalog() {
@@ -199,7 +212,7 @@ private:
     std::uint64_t catalog_version_ = 0;
     bool has_news_ = true;  // The last plan was made for another picture.
     bool needs_recovery_ = node_.is_active();
-    clock::time_point period_end_, next_recovery_, next_progress_, unmarked_at_ = clock::now();
+    clock::time_point period_end_, next_recovery_, next_conversion_, next_progress_, unmarked_at_ = clock::now();
     std::map<std::uint64_t, clock::time_point> moved_until_;
     std::map<std::uint32_t, clock::time_point> blocked_until_, unmeasured_until_;
     std::map<std::uint32_t, int> failures_;

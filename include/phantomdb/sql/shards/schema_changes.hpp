@@ -18,9 +18,8 @@ inline void require_upgraded_nodes(cluster::replica const& replica) {
 }
 
 /// Adds the new tables and indexes among `changes` to the shard map of a node, and removes the dropped ones.
-/// `committed` is the catalog without the transaction's own DDL. sql/shards/table_places.ipp has the definition.
-void update_shard_map(instance::shared_state& node, exec::sql_transaction& transaction,
-                      schema::catalog const& committed, schema::catalog const& before, schema::catalog const& after,
-                      schema::changed_objects const& changes);
+/// sql/shards/table_places.ipp has the definition.
+void update_shard_map(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& before,
+                      schema::catalog const& after, schema::changed_objects const& changes);
 
 }  // namespace phantomdb::sql::ddl

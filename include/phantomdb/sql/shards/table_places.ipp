@@ -3,7 +3,8 @@
 
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/cluster/groups/keys.hpp>
-#include <phantomdb/cluster/shards/map_editor.hpp>
+#include <phantomdb/cluster/shards/legacy/shard_map.hpp>
+#include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/schema/name_parts.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
@@ -188,20 +189,13 @@ void update_places(session_context& session, schema::catalog const& before, sche
         if (auto const old = before.table(id); !old || old->beside != table->beside) check_beside(after, *table);
     }
     if (!session.shared.replicated) return;
-    update_shard_map(session.shared, *session.transaction(), session.committed_catalog(), before, after, changes);
+    update_shard_map(session.shared, *session.transaction(), before, after, changes);
 }
 
-void update_shard_map(instance::shared_state& node, exec::sql_transaction& transaction,
-                      schema::catalog const& committed, schema::catalog const& before, schema::catalog const& after,
-                      schema::changed_objects const& changes) {
+void update_shard_map(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& before,
+                      schema::catalog const& after, schema::changed_objects const& changes) {
     add_definition_notices(transaction, before, after, changes);
     update_group_map(node, transaction, before, after, changes);
-    bool const has_shards = !node.replicated->shards().map()->empty();
-    // The transaction may have placed the parent itself.
-    auto const root_of = [&](schema::object_id object) {
-        auto const root = transaction.latest(cluster::place_key(object));
-        return root ? storage::object_of(*root) : object;
-    };
     using objects = std::map<schema::object_id, schema::engine>;
     for (auto const& [kind, id] : changes) {
         if (kind != schema::record_kind::table) continue;
@@ -209,17 +203,10 @@ void update_shard_map(instance::shared_state& node, exec::sql_transaction& trans
         objects const was = old ? schema::engines_of(*old) : objects(),
                       is = table ? schema::engines_of(*table) : objects();
         for (auto const& [object, engine] : was) {
-            if (!is.contains(object)) cluster::forget_place(transaction, object);
+            if (!is.contains(object)) cluster::forget_legacy_place(transaction, object);
         }
-        if (!table) continue;
-        if (table->place == schema::table_place::everywhere) {
-            // Also without shards: they may be turned on before this commits.
-            for (auto const& [object, engine] : is) {
-                if (!was.contains(object)) cluster::place_new_object(transaction, object, 0);
-            }
-        } else if (has_shards && !committed.table(id)) {
-            schema::object_id const parent = parent_of(after, *table);
-            if (parent != 0) cluster::place_new_object(transaction, id, root_of(parent));
+        for (auto const& [object, engine] : is) {
+            if (!was.contains(object)) cluster::keep_off_legacy_shards(transaction, object);
         }
     }
 }

@@ -3,7 +3,8 @@
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/shards/group_shard_survey.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
-#include <phantomdb/sql/shards/shard_survey.hpp>
+#include <phantomdb/sql/shards/legacy/shard_survey.hpp>
+#include <phantomdb/sql/shards/root_survey.hpp>
 
 namespace phantomdb::sql {
 
@@ -34,12 +35,23 @@ void fill_cluster(system_rows& rows) {
     }
 }
 
-/// The newest goals, with the transaction's own changes, against the members as this node sees them.
+/// Returns the root group as this node sees it, with the newest goals and the transaction's own changes of them.
+cluster::group_picture root_with_own_goals(session_context& session) {
+    cluster::group_picture root = session.shared.replica->status().picture;
+    root.goals =
+        read_goals(session.transaction() ? session.transaction()->latest_view() : session.shared.shard->view());
+    return root;
+}
+
 void fill_goals(system_rows& rows) {
     if (rows.session.shared.replica == nullptr) return;
-    shard_survey const survey(rows);
-    std::vector<cluster::goal_verdict> verdicts = survey.verdicts();
-    group_shard_survey(rows, survey.root()).judge(verdicts);
+    cluster::group_picture const root = root_with_own_goals(rows.session);
+    std::vector<cluster::goal_verdict> verdicts = cluster::judge_all_goals(root);
+    legacy_shard_survey const legacy(rows, root);
+    cluster::judge_legacy_shards(root, legacy.map(), verdicts);
+    group_shard_survey groups(rows, root);
+    groups.judge(verdicts);
+    if (legacy.map().empty()) root_survey(rows, root, groups.map()).judge(verdicts);
     for (cluster::goal_verdict const& goal : verdicts) {
         rows.add(goal.name, null_if_empty(goal.value), goal.is_stated, goal.is_met(), null_if_empty(goal.problem),
                  null_if_empty(goal.advice));
@@ -48,16 +60,21 @@ void fill_goals(system_rows& rows) {
 
 void fill_shards(system_rows& rows) {
     if (rows.session.shared.replica == nullptr) return;
-    shard_survey survey(rows);
-    survey.add_shards();
-    group_shard_survey(rows, survey.root()).add_shards();
+    cluster::group_picture const root = root_with_own_goals(rows.session);
+    legacy_shard_survey legacy(rows, root);
+    group_shard_survey groups(rows, root);
+    if (legacy.map().empty()) root_survey(rows, root, groups.map()).add_shard();
+    legacy.add_shards();
+    groups.add_shards();
 }
 
 void fill_shard_spans(system_rows& rows) {
     if (rows.session.shared.replica == nullptr) return;
-    shard_survey survey(rows);
-    group_shard_survey groups(rows, survey.root());
-    survey.add_spans(groups.map());
+    cluster::group_picture const root = root_with_own_goals(rows.session);
+    legacy_shard_survey legacy(rows, root);
+    group_shard_survey groups(rows, root);
+    if (legacy.map().empty()) root_survey(rows, root, groups.map()).add_spans();
+    legacy.add_spans(groups.map());
     groups.add_spans();
 }
 

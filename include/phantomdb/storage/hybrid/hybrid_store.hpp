@@ -247,20 +247,6 @@ public:
         if (next.empty()) return std::nullopt;
         return next;
     }
-    /// Puts rows that are in no log, visible at once, as if the last batch had written them. `make_durable` keeps them. Counts as `apply`.
-    void put_unlogged(write_batch const& rows) {
-        refuse_after_failed_batch();
-        parts made;
-        auto const put = [&](std::string_view key, std::string_view value) {
-            place(key, 0, made, [&](write_batch& part) { part.put(key, value); });
-        };
-        rows.for_each(put, [](std::string_view) {}, [](std::string_view, std::string_view) {});
-        lsn_type const now = applied();
-        if (!made[1].empty()) lsm_->apply(made[1], now);
-        if (!made[2].empty()) hash_->apply(made[2], now);
-        main_.add(made[0], now);
-        publish(now);
-    }
     /// Makes durable what an engine holds, and that it holds it, before a record says that an object lives there. Counts as
     /// `checkpoint`.
     void make_durable(engine where) {

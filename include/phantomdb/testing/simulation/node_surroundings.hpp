@@ -45,12 +45,10 @@ struct violation : std::runtime_error {
     X(overlooks_commit_marks, "does not look for its commits in the log") \
     X(settles_commits_too_soon, "takes the end of an epoch for the end of its commits") \
     X(keeps_locks_of_silent_nodes, "keeps the locks of nodes that are gone") \
-    X(promotes_unfinished_fills, "takes a copy of a shard for complete before its node says so") \
     X(gives_out_images_early, "gives out an image that a holder of shards is behind of") \
     X(forgets_entries_of_holders, "forgets entries that a holder of shards has not applied") \
     X(answers_with_newest_rows, "answers other nodes with its newest rows") \
     X(answers_before_applying, "answers other nodes before it has applied what they have") \
-    X(promises_begun_fills, "promises to defer a fill that it has begun") \
     X(forgets_snapshots_of_others, "keeps no past for the snapshots of other nodes")
 
 enum class blunder : std::uint8_t {
@@ -113,16 +111,13 @@ inline constexpr std::string_view blunder_texts[]{"none",
     X(member_removed, "a node is removed") \
     X(leader_removed, "a leader is removed") \
     X(engine_changed, "a table moves to another engine as it is written anew") \
-    X(steward_acts, "the steward changes the map") \
     X(shard_split, "a shard is split") \
     X(shards_merged, "two shards are merged") \
-    X(shard_moved, "a shard has been copied to a node") \
     X(table_put_beside, "a table is cut as another one is") \
     X(rows_from_another_node, "rows are read from another node") \
     X(answer_in_parts, "such rows come in parts") \
     X(past_lacking, "a holder no longer has a snapshot") \
     X(image_of_common_keys, "an image is made that has no shards") \
-    X(image_passes_filler, "an image is given out that a filler is behind of") \
     X(laggard_dropped, "a node that holds up an image is taken off the map") \
     X(image_held_up, "an image is held up by a node on its map")
 

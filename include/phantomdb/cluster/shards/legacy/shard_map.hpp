@@ -1,5 +1,5 @@
-/// @file Defines `shard_map`: which nodes keep which keys. It is stored as rows that every node has, so it changes in log order, and each
-/// snapshot has a map of its own. docs/internals/shards.md has the reasons.
+/// @file Defines `shard_map`, which says which nodes store which keys of the root group. Only earlier releases create one.
+/// It is stored as rows that every node has, so each snapshot has its own map. docs/internals/legacy-shards.md describes it.
 ///
 ///     12 · 'b' · u32 object     →  u32 root: the object is cut at the same bytes as the root, and lies beside it. 0: on every node
 ///     12 · 'n'                  →  the last number that was given to a shard or a fill
@@ -10,6 +10,7 @@
 /// The chunks of a table's large values (codec/split_row.hpp) have the table's root, so they lie beside their rows.
 #pragma once
 
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/raft/ids.hpp>
@@ -44,11 +45,25 @@ inline std::string place_key(std::uint32_t object) {
     return map_key(map_record::beside, storage::object_prefix(object));
 }
 
+/// Lets every node store a new object if there is a map, so that no new rows come to lie in its shards. No row of the
+/// object may have been committed before.
+template <class Transaction>
+void keep_off_legacy_shards(Transaction& transaction, std::uint32_t object) {
+    if (transaction.latest(map_key(map_record::last_number)))
+        transaction.put(place_key(object), storage::object_prefix(0));
+}
+
+/// The transaction drops the object and erases its rows.
+template <class Transaction>
+void forget_legacy_place(Transaction& transaction, std::uint32_t object) {
+    if (transaction.latest(place_key(object))) transaction.erase(place_key(object));
+}
+
 struct shard_record {
     std::uint64_t number = 0;
     /// Have all of its rows. Empty, unless `is_everywhere`: all copies are lost.
     std::set<raft::node_id> holders;
-    /// Apply its changes, and are still copying its older rows. By node: the number of the fill.
+    /// These apply its changes, but lack older rows. Only nodes of earlier releases backfill. The value numbers the fill.
     std::map<raft::node_id, std::uint64_t> fillers;
     /// The first shard, until enough nodes are holders: every node has it, and so have images.
     bool is_everywhere = false;
@@ -81,11 +96,6 @@ struct map_span {
     bool is_applied_on(raft::node_id node) const { return shard == nullptr || shard->is_applied_on(node); }
     bool contains(std::string_view key) const { return key >= from && (to.empty() || key < to); }
 };
-
-/// The smaller of two upper bounds, of which an empty one is the end.
-inline std::string_view nearer_end(std::string_view a, std::string_view b) {
-    return a.empty() ? b : b.empty() ? a : std::min(a, b);
-}
 
 /// Immutable. Making one takes O(n log n) in the number of spans.
 class shard_map {
@@ -155,14 +165,6 @@ public:
         auto const end =
             to.empty() ? spans_.end() : std::ranges::lower_bound(spans_, to, std::less<>(), &map_span::from);
         return {&span_of(from), std::to_address(end)};
-    }
-
-    /// Whether one shard has all keys of `object` and all homes of `root`. Homes, not keys: the rows of `root` may lie beside a third object.
-    bool are_in_one_shard(std::uint32_t object, std::uint32_t root) const {
-        auto const own = spans_in(storage::object_prefix(object), storage::object_end(object));
-        placed_shard const* const shard = shard_of_home(storage::object_prefix(root));
-        if (shard == nullptr || own.size() != 1 || own.front().shard != shard) return false;
-        return shard->to.empty() || shard->to >= storage::object_end(root);
     }
 
     bool is_complete_on(raft::node_id node) const {

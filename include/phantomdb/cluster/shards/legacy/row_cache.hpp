@@ -5,7 +5,8 @@
 /// A value that is kept here is replaced by what a commit writes, so a row that is updated again and again is fetched once.
 #pragma once
 
-#include <phantomdb/cluster/shards/messages.hpp>
+#include <phantomdb/cluster/shards/legacy/messages.hpp>
+#include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
@@ -22,16 +23,6 @@
 #include <vector>
 
 namespace phantomdb::cluster {
-
-/// `bytes` in a buffer of their own, which lives as long as the value's pin.
-inline storage::stored_value pinned_value(std::string bytes, storage::lsn_type lsn) {
-    struct buffer : storage::pinned_bytes {
-        std::string bytes;
-    };
-    auto* const made =
-        new buffer{{{0}, [](storage::pinned_bytes* last) { delete static_cast<buffer*>(last); }}, std::move(bytes)};
-    return {made->bytes, lsn, storage::byte_pin(*made)};
-}
 
 /// Thread-safe.
 class row_cache {

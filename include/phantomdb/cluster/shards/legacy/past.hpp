@@ -4,7 +4,7 @@
 /// snapshot and the few commits behind it. These only put and erase single keys, and leave the map alone.
 #pragma once
 
-#include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/cluster/shards/legacy/shard_map.hpp>
 #include <phantomdb/mvcc/commit_queue.hpp>
 
 #include <algorithm>
@@ -40,13 +40,16 @@ class past {
 public:
     /// Begins a stretch. The previous one answers for all positions below `base`, unless an image has `skipped` commits in between.
     void begin_stretch(Snapshot base, std::shared_ptr<shard_map const> map, bool skipped = false) {
-        if (!stretches_.empty()) {
-            stretch& last = stretches_.back();
-            storage::lsn_type const known = last.later.empty() ? last.base.lsn() : last.later.back().lsn;
-            last.end = skipped ? known + 1 : base.lsn();
-            if (last.end == last.base.lsn()) stretches_.pop_back();
-        }
+        end_stretch(base.lsn(), skipped);
         stretches_.push_back({{std::move(base), std::move(map)}});
+    }
+    /// Ends the last stretch before `lsn`, unless it has ended already.
+    void end_stretch(storage::lsn_type lsn, bool skipped) {
+        if (stretches_.empty() || stretches_.back().end != open_end) return;
+        stretch& last = stretches_.back();
+        storage::lsn_type const known = last.later.empty() ? last.base.lsn() : last.later.back().lsn;
+        last.end = skipped ? known + 1 : lsn;
+        if (last.end == last.base.lsn()) stretches_.pop_back();
     }
     void add(std::span<mvcc::queued_commit const> commits) {
         auto& later = stretches_.back().later;

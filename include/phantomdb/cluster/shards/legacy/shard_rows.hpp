@@ -3,9 +3,9 @@
 #pragma once
 
 #include <phantomdb/cluster/placed_rows.hpp>
-#include <phantomdb/cluster/shards/count_cache.hpp>
+#include <phantomdb/cluster/shards/legacy/count_cache.hpp>
+#include <phantomdb/cluster/shards/legacy/row_cache.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
-#include <phantomdb/cluster/shards/row_cache.hpp>
 #include <phantomdb/cluster/shards/shard_caller.hpp>
 
 #include <algorithm>
@@ -65,7 +65,7 @@ public:
     bool has_all_here() const override { return map_->is_complete_on(self()); }
     /// This node first if it is one, then those that answer and are near.
     std::vector<raft::node_id> holders_by_preference(placed_shard const& shard) const {
-        return caller().by_preference(shard);
+        return caller().by_preference(shard.holders, shard.number);
     }
 
     double remote_share(std::uint32_t object) const override {

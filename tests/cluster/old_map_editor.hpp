@@ -1,11 +1,9 @@
-/// @file Defines `map_editor`, the only way to change a `shard_map`. Whatever it accepts loses no row; which changes are wise is
-/// decided elsewhere.
-///
-/// A copy is added in two commits: `add_filler`, and `promote` once that node has reported the fill as done. Splits and merges copy nothing.
+/// @file Defines `old_map_editor`, which changes a legacy shard map as a leader of release b736400 does. The simulation
+/// uses it to give today's nodes such shards.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/cluster/shards/shard_map.hpp>
+#include <phantomdb/cluster/shards/legacy/shard_map.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
 #include <cstdint>
@@ -17,14 +15,17 @@
 #include <string_view>
 #include <utility>
 
-namespace phantomdb::cluster {
+namespace phantomdb::test {
+
+using cluster::first_home, cluster::map_key, cluster::map_record, cluster::place_key, cluster::placed_shard,
+    cluster::shard_map, cluster::shard_record;
 
 /// Writes to a `mvcc::transaction`, which has the map locked from here to its end. A change that is refused throws 55000, or 42704 for
 /// an unknown shard, and writes nothing. Shards are named by their numbers.
 template <class Transaction>
-class map_editor {
+class old_map_editor {
 public:
-    explicit map_editor(Transaction& transaction, mvcc::lock_wait wait = mvcc::lock_wait::block)
+    explicit old_map_editor(Transaction& transaction, mvcc::lock_wait wait = mvcc::lock_wait::block)
         : transaction_(transaction) {
         transaction_.lock(map_key(map_record::last_number), mvcc::lock_mode::update, wait);
         records_ = map_.emplace(shard_map::read(transaction_.latest_view())).records();
@@ -62,15 +63,7 @@ public:
         shard.leaving = raft::nobody;
         write(shard.from, shard);
     }
-    /// `add_filler`, with a note of which holder the new copy is to replace.
-    void begin_move(std::uint64_t number, raft::node_id from, raft::node_id to) {
-        if (!known(number).holders.contains(from)) throw refusal("the node has no copy of " + name_of(known(number)));
-        add_filler(number, to);
-        placed_shard shard = known(number);
-        shard.leaving = from;
-        write(shard.from, shard);
-    }
-    /// Only on the word of `node` that it has done `fill`: see `shard_report::fills_done`.
+    /// The node must have all rows of the shard.
     void promote(std::uint64_t number, raft::node_id node, std::uint64_t fill) {
         placed_shard shard = known(number);
         auto const filler = shard.fillers.find(node);
@@ -79,32 +72,13 @@ public:
         shard.holders.insert(node);
         write(shard.from, shard);
     }
-    /// Of a holder or a filler. The last holder goes only if it `is_gone` for good, and then the shard's rows are lost.
-    void remove_copy(std::uint64_t number, raft::node_id node, bool is_gone = false) {
+    /// Of a holder or a filler. The last holder stays.
+    void remove_copy(std::uint64_t number, raft::node_id node) {
         placed_shard shard = known(number);
-        if (shard.holders.erase(node) > 0 && shard.holders.empty() && !shard.is_everywhere && !is_gone)
+        if (shard.holders.erase(node) > 0 && shard.holders.empty() && !shard.is_everywhere)
             throw refusal("this is the last copy of " + name_of(shard));
         shard.fillers.erase(node);
         if (node != shard.leaving) shard.leaving = raft::nobody;
-        write(shard.from, shard);
-    }
-    /// Makes a shard whose copies are all lost an empty one on `node`.
-    void reset_lost(std::uint64_t number, raft::node_id node) {
-        placed_shard shard = known(number);
-        if (shard.is_everywhere || !shard.holders.empty()) throw refusal(name_of(shard) + " is not lost");
-        require_settled(shard);  // a filler has some of the rows
-        shard.holders = {node};
-        write(shard.from, shard);
-    }
-    void set_marks(std::uint64_t number, bool is_cut_by_hand, bool is_placed_by_hand) {
-        placed_shard shard = known(number);
-        shard.is_cut_by_hand = is_cut_by_hand;
-        shard.is_placed_by_hand = is_placed_by_hand;
-        write(shard.from, shard);
-    }
-    void set_region(std::uint64_t number, std::string region) {
-        placed_shard shard = known(number);
-        shard.region = std::move(region);
         write(shard.from, shard);
     }
 
@@ -139,14 +113,12 @@ public:
     /// Has an object that has rows follow `root`. Returns false, and does nothing, unless both lie wholly in one shard.
     bool put_beside(std::uint32_t object, std::uint32_t root) {
         root = map().root_of(root);
-        if (!map().are_in_one_shard(object, root)) return false;
+        auto const own = map().spans_in(storage::object_prefix(object), storage::object_end(object));
+        placed_shard const* const shard = map().shard_of_home(storage::object_prefix(root));
+        if (shard == nullptr || own.size() != 1 || own.front().shard != shard) return false;
+        if (!shard->to.empty() && shard->to < storage::object_end(root)) return false;
         put(place_key(object), storage::object_prefix(root));
         return true;
-    }
-    /// Has every node keep an object that has rows. Only while every node still has the first shard.
-    void put_everywhere(std::uint32_t object) {
-        if (!shard_of_home(first_home()).is_everywhere) throw refusal("not all nodes have these rows any more");
-        put(place_key(object), storage::object_prefix(0));
     }
 
     // With the changes so far, as `map()` would show them. O(log shards).
@@ -199,17 +171,4 @@ private:
     std::optional<shard_map> map_;
 };
 
-/// Has an object lie beside `root`, or with 0 on every node. No row of the object may have been committed before. Takes no lock.
-template <class Transaction>
-void place_new_object(Transaction& transaction, std::uint32_t object, std::uint32_t root) {
-    transaction.put(place_key(object), storage::object_prefix(root));
-}
-
-/// For the transaction that drops an object and erases its rows.
-template <class Transaction>
-void forget_place(Transaction& transaction, std::uint32_t object) {
-    std::string const key = place_key(object);
-    if (transaction.latest(key)) transaction.erase(key);
-}
-
-}  // namespace phantomdb::cluster
+}  // namespace phantomdb::test

@@ -1,8 +1,8 @@
-/// @file Defines `shard_survey`: the shards within the root Raft group as a session's system tables show them. Private to the library.
+/// @file Defines `legacy_shard_survey`: the shards that an earlier release has made, as a session's system tables show them. Private to the library.
 #pragma once
 
+#include <phantomdb/cluster/shards/legacy/verdicts.hpp>
 #include <phantomdb/cluster/shards/shard_sizes.hpp>
-#include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/shards/shard_labels.hpp>
@@ -15,32 +15,24 @@
 
 namespace phantomdb::sql {
 
-/// On a node. Shows the newest map and goals, with the transaction's own changes.
-class shard_survey {
+/// It shows the newest map, with the transaction's own changes. Its arguments outlive it.
+class legacy_shard_survey {
 public:
-    explicit shard_survey(system_rows& rows)
-        : rows_(rows), labels_(rows), session_(rows.session), group_(session_.shared.replica->status().picture) {
-        auto const view =
-            session_.transaction() ? session_.transaction()->latest_view() : session_.shared.shard->view();
-        group_.goals = read_goals(view);
-        map_ = cluster::shard_map::read(view);
+    legacy_shard_survey(system_rows& rows, cluster::group_picture const& root)
+        : rows_(rows), labels_(rows), session_(rows.session), group_(root) {
+        map_ = cluster::shard_map::read(session_.transaction() ? session_.transaction()->latest_view()
+                                                               : session_.shared.shard->view());
         if (!map_.empty()) objects_ = stored_objects(rows.catalog);
     }
 
-    /// Returns the root group, with the goals.
-    cluster::group_picture const& root() const { return group_; }
-
-    std::vector<cluster::goal_verdict> verdicts() const {
-        std::map<std::uint64_t, std::uint64_t> bytes;
-        for (auto const& [number, spans] : cluster::spans_by_shard(map_)) {
-            if (auto const size = measure(spans)) bytes[number] = size->bytes;
-        }
-        return cluster::judge_goals(group_, map_, bytes);
-    }
+    cluster::shard_map const& map() const { return map_; }
 
     void add_shards() {
-        auto spans = cluster::spans_by_shard(map_);
-        auto const reports = session_.shared.replicated->shards().reports();
+        std::map<std::uint64_t, std::vector<cluster::map_span const*>> spans;
+        for (cluster::map_span const& span : map_.spans()) {
+            if (span.shard != nullptr) spans[span.shard->number].push_back(&span);
+        }
+        auto const reports = session_.shared.replicated->legacy_shards().reports();
         for (cluster::placed_shard const& shard : map_.shards()) {
             auto const size = measure(spans[shard.number]);
             std::set<raft::node_id> fillers;
@@ -101,7 +93,14 @@ private:
             return std::nullopt;
         try {
             mvcc::local_shard const& root = *session_.shared.shard;
-            return cluster::measure_shard(exec::sql_view(root.with_staged(root.stored()), {}, nullptr), spans);
+            exec::sql_view const view(root.with_staged(root.stored()), {}, nullptr);
+            bool const has_chunks = view.get(codec::split_rows_key).has_value();  // Each span can cost an RPC.
+            cluster::shard_size size;
+            for (cluster::map_span const* const span : spans) {
+                if (has_chunks || !codec::is_chunk_key(span->from))
+                    cluster::measure_span(view, span->from, span->to, size);
+            }
+            return size;
         } catch (error const&) {
             return std::nullopt;
         }
@@ -121,7 +120,7 @@ private:
     system_rows& rows_;
     shard_labels labels_;
     session_context& session_;
-    cluster::group_picture group_;
+    cluster::group_picture const& group_;
     cluster::shard_map map_;
     std::map<schema::object_id, stored_object> objects_;
 };

@@ -2,8 +2,8 @@
 /// from their holders.
 #pragma once
 
+#include <phantomdb/cluster/shards/legacy/shard_rows.hpp>
 #include <phantomdb/cluster/shards/part_cursor.hpp>
-#include <phantomdb/cluster/shards/shard_rows.hpp>
 
 #include <algorithm>
 #include <memory>

@@ -1,8 +1,8 @@
 /// @file Defines how a holder reads keys and pages from a `past_moment`.
 #pragma once
 
-#include <phantomdb/cluster/shards/messages.hpp>
-#include <phantomdb/cluster/shards/past.hpp>
+#include <phantomdb/cluster/shards/legacy/messages.hpp>
+#include <phantomdb/cluster/shards/legacy/past.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/storage/file_reads.hpp>

@@ -6,8 +6,8 @@
 #pragma once
 
 #include <phantomdb/cluster/incarnation.hpp>
-#include <phantomdb/cluster/shards/past.hpp>
-#include <phantomdb/cluster/shards/routed_snapshot.hpp>
+#include <phantomdb/cluster/shards/legacy/past.hpp>
+#include <phantomdb/cluster/shards/legacy/routed_snapshot.hpp>
 #include <phantomdb/codec/engine.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/mvcc/store_filter.hpp>
@@ -26,7 +26,7 @@
 
 namespace phantomdb::cluster {
 
-/// Thread-safe, except for `watch`, `unwatch` and `insert`, which need applying to be paused. The mutex is taken after all others.
+/// Thread-safe. The mutex is taken after all others.
 template <class Store>
 class local_shards final : public mvcc::store_filter<Store> {
 public:
@@ -64,7 +64,6 @@ public:
         if (survey.changes_map) change_map(*batch, *stored);
         bool const writes_all = survey.changes_map || survey.erases_spans;
         if (writes_all) access().note_write_of_all(lsn);
-        if (watched_ && (survey.changes_map || survey.changes_engines)) watched_->is_spoilt = true;
         copy_own_changes(*batch, lsn, writes_all, *stored);
         store_->add(*stored, lsn);
 
@@ -82,7 +81,6 @@ public:
         std::lock_guard const hold(mutex_);
         has_shards_.store(true);  // readers wait until the map is known
         store_->publish(lsn);
-        if (watched_) watched_->is_spoilt = true;
         read_map();
         auto const is_lacking = [&](placed_shard const& shard) {
             return !shard.is_everywhere && shard.holders.contains(self_);
@@ -129,6 +127,11 @@ public:
 
     /// Does not wait for a commit that becomes visible; may be true while an image does.
     bool may_have_shards() const { return has_shards_.load(); }
+    /// Returns whether there is a map, or snapshots from before it was dropped may still be read.
+    bool is_in_use() const {
+        std::lock_guard const hold(mutex_);
+        return !map_->empty() || !past_.empty() || !open_snapshots_.empty();
+    }
     std::shared_ptr<shard_map const> map() const {
         std::lock_guard const hold(mutex_);
         return map_;
@@ -158,8 +161,8 @@ public:
             open;  // the last owner may be this one, and must not be under the mutex
         std::lock_guard const hold(mutex_);
         report.newest = store_->applied();
-        report.has_map = !map_->empty();
         std::erase_if(open_snapshots_, [&](auto const& one) { return open.emplace_back(one.lock()) == nullptr; });
+        report.has_map = !map_->empty() || !open_snapshots_.empty();
         std::set<shard_map const*> older_maps;
         for (auto const& rows : open) {
             if (rows == nullptr) continue;
@@ -178,8 +181,7 @@ public:
     /// Also ends the last stretch, whose snapshot would keep old pages for as long as the node is idle.
     void forget_past(past_needs const& needs, std::chrono::milliseconds now) {
         std::lock_guard const hold(mutex_);
-        if (map_->empty()) return;
-        past_.begin_stretch(store_->snapshot(), map_);
+        if (!map_->empty()) past_.begin_stretch(store_->snapshot(), map_);
         past_.forget(needs, now);
     }
     std::size_t stretches() const {
@@ -187,34 +189,11 @@ public:
         return past_.stretches();
     }
 
-    // ---- filling ----
-
-    /// From now on, until `insert`, it is noted which keys of [from, to) commits write.
-    void watch(std::string from, std::string to) { watched_ = watched_range{{std::move(from), std::move(to)}}; }
-    void unwatch() { watched_.reset(); }
-    /// Stores those of the rows, read as of `watch`, that have not been written since. Returns false, and stores nothing, where it cannot
-    /// be told which these are.
-    bool insert(std::span<storage::slice const> rows) {
-        watched_range const range = *std::exchange(watched_, std::nullopt);
-        if (range.is_spoilt) return false;
-        if (auto const refused = store_->refusal()) throw *refused;
-        storage::write_batch batch;
-        for (storage::slice const& row : rows) {
-            if (!range.written.contains(row.key)) batch.put(row.key, row.value);
-        }
-        store_->put_unlogged(batch);
-        return true;
-    }
-
 private:
     static constexpr std::size_t commit_bytes = 64;  // so that a stretch does not get long by commits of other shards
 
     struct batch_survey {
         bool changes_map = false, changes_engines = false, erases_spans = false;
-    };
-    struct watched_range : map_span {
-        std::set<std::string, std::less<>> written{};
-        bool is_spoilt = false;
     };
 
     static bool is_of_map(std::string_view key) { return storage::object_of(key) == schema::shard_map_id; }
@@ -263,7 +242,6 @@ private:
             }
             if (!is_complete) access_->note_write(key, lsn);
             if (!is_complete && !writes_all) access_->cache.follow_write(key, value, lsn);
-            if (watched_ && watched_->contains(key)) watched_->written.emplace(key);
             return is_kept;
         };
         batch.for_each(
@@ -273,11 +251,7 @@ private:
             [&](std::string_view key) {
                 if (keeps(key, std::nullopt)) stored.erase(key);
             },
-            [&](std::string_view from, std::string_view to) {
-                stored.erase_span(from, to);
-                if (watched_ && (to.empty() || to > watched_->from) && (watched_->to.empty() || from < watched_->to))
-                    watched_->is_spoilt = true;
-            });
+            [&](std::string_view from, std::string_view to) { stored.erase_span(from, to); });
     }
 
     void publish_locked(storage::lsn_type lsn, bool begins_stretch) {
@@ -307,9 +281,9 @@ private:
             has_lost_shards_ = std::ranges::any_of(map_->shards(), &placed_shard::is_lost);
         has_shards_.store(!map_->empty());
         stretch_bytes_ = 0;
+        if (map_->empty()) return past_.end_stretch(store_->snapshot().lsn(), has_skipped);
         // After a crash the engines are of two moments, until the log has been applied again.
-        if (!map_->empty() && store_->applied() >= store_->whole_from())
-            past_.begin_stretch(store_->snapshot(), map_, has_skipped);
+        if (store_->applied() >= store_->whole_from()) past_.begin_stretch(store_->snapshot(), map_, has_skipped);
     }
 
     std::function<raft::node_id()> const find_self_;
@@ -322,7 +296,6 @@ private:
     std::shared_ptr<shard_map const> next_map_;
     std::vector<mvcc::queued_commit> unpublished_;
     std::size_t stretch_bytes_ = 0;
-    std::optional<watched_range> watched_;
 
     std::atomic<bool> has_shards_{false}, has_lost_shards_{false};
     std::atomic<raft::node_id> log_waits_for_{raft::nobody};
