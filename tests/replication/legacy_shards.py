@@ -9,6 +9,7 @@ import pathlib
 import shutil
 import subprocess
 import sys
+import time
 
 COMMAND = [sys.executable, *sys.argv]
 
@@ -58,7 +59,11 @@ class StoredCluster(Stage):
             for client in reader, other_reader:
                 self.assertEqual(client("begin isolation level repeatable read; select count(*) from countries"), ["3"])
             third = self.launch(3)
-            self.eventually(first, CONVERTED, ["0"])
+            deadline = time.monotonic() + 100
+            while self.sql(first, CONVERTED) != ["0"]:
+                self.assertEqual(self.sql(second, SPLIT_POINTS), split_points)
+                self.assertLess(time.monotonic(), deadline)
+                time.sleep(0.05)
             self.sql(first, "delete from readings")
             for client in reader, other_reader:
                 self.assertEqual(client(f"{DIGESTS}; commit"), digests)

@@ -64,7 +64,7 @@ void fill_shards(system_rows& rows) {
     legacy_shard_survey legacy(rows, root);
     group_shard_survey groups(rows, root);
     if (legacy.map().empty()) root_survey(rows, root, groups.map()).add_shard();
-    legacy.add_shards();
+    legacy.add_shards(groups.map());
     groups.add_shards();
 }
 

@@ -33,6 +33,9 @@ private:
     raft::log_index due_ = 0, next_due_ = 0;  // This node had applied so much at the last two marks.
 };
 
+/// Returns whether a shard of `map` has taken over the manual split point at which `legacy` begins.
+bool is_split_point_inherited(cluster::placed_shard const& legacy, cluster::group_map const& map);
+
 // The thread that moves shards calls these two, so that no move is under way.
 
 /// Returns a step that gives a placed family the manual split points that it had in `legacy`, if one lacks them.

@@ -78,6 +78,12 @@ std::set<raft::node_id> legacy_keeper::limit_log(cluster::replica_status const& 
 
 namespace {
 
+/// Returns where a legacy shard begins among the homes of its table, which `map` places by `rule`.
+std::string inherited_home(cluster::placed_shard const& legacy, cluster::group_map const& map,
+                           cluster::object_rule const& rule) {
+    return cluster::split_point_of(map, legacy.from).value_or(cluster::home_of_key(rule, legacy.from));
+}
+
 /// Returns whether the root group owns keys of a permanent table or its indexes that not every node stores.
 bool has_table_in_legacy_shards(instance::shared_state& node, cluster::shard_map const& legacy) {
     if (legacy.shards().front().is_everywhere) return false;
@@ -129,6 +135,15 @@ void require_empty_legacy_shards(mvcc::local_shard const& root, cluster::shard_m
 
 }  // namespace
 
+bool is_split_point_inherited(cluster::placed_shard const& legacy, cluster::group_map const& map) {
+    cluster::object_rule const* const rule = map.rule_of(storage::object_of(legacy.from));
+    if (!legacy.is_cut_by_hand || rule == nullptr) return false;
+    std::string const home = inherited_home(legacy, map, *rule);
+    return std::ranges::any_of(map.shards_of(rule->family), [&](cluster::group_shard const& shard) {
+        return shard.is_cut_by_hand && shard.from == home;
+    });
+}
+
 std::optional<cluster::shard_step> inherit_split_points(cluster::shard_map const& legacy,
                                                         cluster::rebalance_picture const& picture) {
     std::optional<cluster::shard_step> step;
@@ -136,8 +151,7 @@ std::optional<cluster::shard_step> inherit_split_points(cluster::shard_map const
         cluster::object_rule const* const rule = picture.map->rule_of(storage::object_of(old.from));
         if (!old.is_cut_by_hand || rule == nullptr || rule->columns.empty()) continue;
         if (picture.blocked_families.contains(rule->family) || (step && step->family != rule->family)) continue;
-        std::string const home =
-            cluster::split_point_of(*picture.map, old.from).value_or(cluster::home_of_key(*rule, old.from));
+        std::string const home = inherited_home(old, *picture.map, *rule);
         auto const is_inside = [&](cluster::group_shard const& shard) {
             return shard.from < home && (shard.to.empty() || home < shard.to);
         };

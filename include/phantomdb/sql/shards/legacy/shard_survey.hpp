@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/shards/shard_sizes.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
+#include <phantomdb/sql/shards/legacy/conversion.hpp>
 #include <phantomdb/sql/shards/shard_labels.hpp>
 
 #include <map>
@@ -27,7 +28,8 @@ public:
 
     cluster::shard_map const& map() const { return map_; }
 
-    void add_shards() {
+    /// A manual split point counts as pinned only once: here until `groups` has it, and then there.
+    void add_shards(cluster::group_map const& groups) {
         std::map<std::uint64_t, std::vector<cluster::map_span const*>> spans;
         for (cluster::map_span const& span : map_.spans()) {
             if (span.shard != nullptr) spans[span.shard->number].push_back(&span);
@@ -48,7 +50,7 @@ public:
                       size ? number(size->keys) : nullable_datum{}, size ? number(size->bytes) : nullable_datum{},
                       node_numbers(shard.holders), node_numbers(fillers), filled,
                       shard.region.empty() ? std::nullopt : std::optional(shard.region),
-                      shard.is_cut_by_hand || shard.is_placed_by_hand,
+                      (shard.is_cut_by_hand || shard.is_placed_by_hand) && !is_split_point_inherited(shard, groups),
                       cluster::name_of(cluster::health_of(group_, shard)), cluster::root_group);
         }
     }
