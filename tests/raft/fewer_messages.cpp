@@ -109,6 +109,21 @@ TEST_CASE("fewer messages: a read is confirmed without the learners") {
     CHECK(five.sent.size() == 10);
 }
 
+TEST_CASE("fewer messages: many learners take turns at heartbeats, and are always heard") {
+    constexpr node_id nodes = 69;
+    node_set learners;
+    for (node_id id = 4; id <= nodes; ++id) learners.insert(id);
+    group many(nodes, core_options{}, learners);
+    many.campaign(1);
+    many.tick(1, 3);
+    for (int tick = 0; tick < 12; ++tick) {
+        many.sent.clear();
+        many.tick(1);
+        CHECK(many.sent.size() == 2 * (2 + learners.size() / 3));
+        for (node_id id = 2; id <= nodes; ++id) REQUIRE(many.core(1).hears(id));
+    }
+}
+
 TEST_CASE("fewer messages: a leader that removes itself says so before it goes") {
     group two = led_group(2);
     two.change(1, {transition::automatic, {{change_kind::remove, 1}}, {}});

@@ -54,7 +54,7 @@ public:
         }
         if (heartbeat_elapsed_ >= node.options.heartbeat_ticks) {
             heartbeat_elapsed_ = 0;
-            broadcast_heartbeat(node);
+            broadcast_heartbeat(node, audience::due);
         }
         return true;
     }
@@ -156,7 +156,7 @@ public:
 
 private:
     static constexpr unsigned commits_in_a_hurry = 8;
-    enum class audience : std::uint8_t { everyone, voters };
+    enum class audience : std::uint8_t { everyone, voters, due };
 
     // Sending
 
@@ -189,10 +189,18 @@ private:
     void broadcast_append(state& node) {
         for_others(node, [&](node_id to, progress& peer) { send_append(node, to, peer, true); });
     }
+    /// Many learners take turns at heartbeats, because they start no elections. Each still gets three in a timeout.
+    static std::uint64_t learner_stride(state const& node) {
+        constexpr std::size_t learners_per_heartbeat = 32;
+        std::size_t const wanted = node.peers.members().learners.size() / learners_per_heartbeat + 1;
+        return std::clamp<std::size_t>(node.options.election_ticks / (3 * node.options.heartbeat_ticks), 1, wanted);
+    }
     void broadcast_heartbeat(state& node, audience whom = audience::everyone) {
         std::uint64_t const round = read_queue_.round();
+        std::uint64_t const stride = whom == audience::due ? learner_stride(node) : 1;
+        std::uint64_t turn = node.ticks / node.options.heartbeat_ticks;
         for_others(node, [&](node_id to, progress& peer) {
-            if (whom == audience::voters && peer.is_learner) return;
+            if (peer.is_learner && (whom == audience::voters || turn++ % stride != 0)) return;
             message m = message_to(to, message_kind::heartbeat);
             // No further than the peer is known to agree: behind that it may hold entries that were never committed.
             m.commit = std::min(peer.match, node.log.committed());

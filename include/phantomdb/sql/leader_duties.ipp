@@ -7,6 +7,7 @@
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/instance/system/outcome_records.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
 
 #include <map>
 #include <variant>
@@ -25,6 +26,7 @@ std::string leader_duties::answer(std::string_view question, std::uint64_t epoch
 }
 
 std::string leader_duties::answer_to(exec::take_numbers const& question, std::uint64_t) {
+    if (shared_.replicated->groups().is_active()) shared_.sequences.reserve_by_rate();
     return codec::pack(shared_.sequences.take(question.of.sequence, question.most));
 }
 

@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -174,16 +175,21 @@ public:
         }
         int128 const last = block.first + static_cast<int128>(block.step) * (block.count - 1);
         if (!found->uncommitted && found->reserved < block.count) {
-            int128 const farthest = last + static_cast<int128>(block.step) * reserved_ahead;
+            std::int64_t const ahead = reserves_by_rate_ ? adapt_reservation(*found, sequence, block) : reserved_ahead;
+            int128 const farthest = last + static_cast<int128>(block.step) * ahead;
             bool const fits = farthest <= sequence.maximum && farthest >= sequence.minimum;
             store(sequence.id, {static_cast<std::int64_t>(fits ? farthest : last), true}, found->epoch);
-            found->reserved = block.count + (fits ? reserved_ahead : 0);
+            found->reserved = block.count + (fits ? ahead : 0);
         }
         found->reserved -= block.count;
         found->state = {static_cast<std::int64_t>(last), true};
         block.turn = ++found->turn;
         return block;
     }
+    /// From now on, a busy sequence reserves about a second's worth of numbers. With several Raft groups, every node
+    /// receives each reservation, so their rate must not grow with the number of nodes.
+    void reserve_by_rate() { reserves_by_rate_ = true; }
+
     /// Has the sequence give the rest of a block again, unless it was used or set since.
     void take_back(schema::object_id id, number_block const& rest) {
         auto const found = find(id);
@@ -249,7 +255,24 @@ private:
         std::uint64_t epoch = 0;          // in which the state was read
         std::shared_ptr<counter> before;  // of one that was restarted and is not committed: what a rollback brings back
         std::uint64_t restarted_by = 0;   // The id of the transaction whose restart is not committed yet.
+        std::int64_t ahead = 0;           // The last reservation by rate was so far ahead, at this time.
+        std::chrono::steady_clock::time_point reserved_at;
     };
+
+    /// Returns how far the reservation for `block` reaches beyond it.
+    static std::int64_t adapt_reservation(counter& state, schema::sequence_descriptor const& sequence,
+                                          number_block const& block) {
+        constexpr std::chrono::milliseconds interval{1000};
+        auto const now = std::chrono::steady_clock::now();
+        auto const elapsed =
+            std::chrono::duration_cast<std::chrono::milliseconds>(now - std::exchange(state.reserved_at, now));
+        // It at most doubles, so a short burst reserves no more than it has used.
+        int128 const wanted =
+            (int128{state.ahead} + block.count) * interval.count() / std::max(elapsed, interval / 2).count();
+        // A new leader skips the rest of a reservation, which must leave most of the sequence.
+        int128 const left = (int128{block.step > 0 ? sequence.maximum : sequence.minimum} - block.first) / block.step;
+        return state.ahead = static_cast<std::int64_t>(std::max<int128>(std::min(wanted, left / 1024), reserved_ahead));
+    }
 
     /// Waits until no other transaction has an uncommitted restart of the sequence. `current` is then its counter, and
     /// `hold` locks it. Throws `serialization_failure` if there is no `caller` that could wait.
@@ -309,6 +332,7 @@ private:
     }
 
     begin_transaction begin_;
+    std::atomic<bool> reserves_by_rate_{false};
     std::atomic<storage::lsn_type> stored_{0};
     std::mutex mutex_;
     std::map<schema::object_id, std::shared_ptr<counter>> counters_;

@@ -49,10 +49,13 @@ inline constexpr double snapshot_report_rate = 3.3;  ///< `group_limits::report_
 inline constexpr double replica_poll_rate = 1;       ///< `group_steward::add_facts`
 inline constexpr double load_poll_rate = 0.1;        ///< `rebalancer::worker::longest_period`
 inline constexpr double oracle_bound_rate = 1;       ///< `time_source::extend_bound`
+inline constexpr double reservation_rate = 2;        ///< `sequence_states::adapt_reservation`, at most
 inline constexpr double sequence_block_rate = 2;     ///< `sequence_blocks::next`, from every node
 
 inline constexpr double samples_per_group = 256, sampled_periods = 3;
 inline constexpr std::size_t root_voters = 5;
-inline constexpr double values_per_reservation = 33;  ///< `sequence_states::reserved_ahead`
+
+/// See `raft::leadership::learner_stride`.
+inline constexpr std::size_t learners_per_heartbeat = 32, greatest_learner_stride = 3;
 
 }  // namespace phantomdb::test::costs

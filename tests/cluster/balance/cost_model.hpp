@@ -84,12 +84,16 @@ public:
 
     /// Charges what the nodes send without any load. Times need no messages, because they travel with all others.
     cost_ledger& add_background() {
+        std::size_t const learners = spent_.size() - std::min(spent_.size(), costs::root_voters);
+        std::size_t const stride =
+            std::min(learners / costs::learners_per_heartbeat + 1, costs::greatest_learner_stride);
         for (std::size_t node = 0; node < spent_.size(); ++node) {
             // A status lists the nodes that its sender reaches, and the root leader's also their places and addresses.
             broadcast(node, costs::status_rate, (node == root_leader ? 3 : 1) * nodes_);
             broadcast(node, 2 * costs::lanes * costs::ping_rate);
             if (node == root_leader) continue;
-            call(root_leader, node, costs::heartbeat_rate);
+            call(root_leader, node,
+                 costs::heartbeat_rate / static_cast<double>(node < costs::root_voters ? 1 : stride));
             call(root_leader, node, costs::replica_poll_rate);
             // The root's leader merges the reports of all nodes for each reply.
             call(node, root_leader, costs::snapshot_report_rate, nodes_);
@@ -168,12 +172,11 @@ private:
         return nodes;
     }
 
-    /// Every node receives the root group's commits: one for each block, and one for every few of the leader's values.
+    /// Every node receives the root group's commits that reserve values.
     void add_sequence(double rate_per_node) {
         double const blocks = std::min(rate_per_node, costs::sequence_block_rate);
         for (std::size_t node = 0; node < spent_.size(); ++node) call(node, root_leader, blocks);
-        commit(root_leader, root_followers(spent_.size()),
-               (nodes_ - 1) * blocks + rate_per_node / costs::values_per_reservation);
+        commit(root_leader, root_followers(spent_.size()), std::min(rate_per_node, costs::reservation_rate));
     }
 
     void add_oracle(double rate_per_node) {
