@@ -23,8 +23,12 @@ std::vector<lock_wait_edges> waits_in(group_replica const& replica) {
         wait.since = request.since.time_since_epoch().count();
         wait.gives_way = request.identity.gives_way;
         wait.waiter = name(request.identity.id, request.transaction);
-        for (auto const& blocker : request.blockers)
+        wait.key = request.key;
+        wait.mode = request.mode;
+        for (auto const& blocker : request.blockers) {
             wait.blockers.push_back(name(blocker.cluster_id, blocker.transaction));
+            wait.blocker_locks.emplace_back(blocker.mode, blocker.is_granted);
+        }
     }
     return waits;
 }
@@ -80,12 +84,12 @@ void deadlock_detector::tick() {
 }
 
 void deadlock_detector::search(std::vector<lock_wait_edges> own) const {
-    std::vector<lock_wait_edges> const first = collect();
+    std::vector<lock_wait_edges> const first = collect_waits(node_, node_.map()->ready_groups());
     std::erase_if(own, [&](lock_wait_edges const& wait) { return !is_deadlock_victim(wait, first); });
     if (own.empty()) return;
 
     // The groups answer at different moments. Only edges that both collections have existed at one moment.
-    std::vector<lock_wait_edges> lasting = collect();
+    std::vector<lock_wait_edges> lasting = collect_waits(node_, node_.map()->ready_groups());
     std::erase_if(lasting, [&](lock_wait_edges& wait) {
         auto const earlier = std::ranges::find(first, wait.rank(), &lock_wait_edges::rank);
         if (earlier == first.end()) return true;
@@ -101,13 +105,12 @@ void deadlock_detector::search(std::vector<lock_wait_edges> own) const {
     }
 }
 
-std::vector<lock_wait_edges> deadlock_detector::collect() const {
-    std::vector<group_id> const groups = node_.map()->ready_groups();
+std::vector<lock_wait_edges> collect_waits(group_node& node, std::vector<group_id> const& groups) {
     std::vector<std::vector<lock_wait_edges>> by_group(groups.size());
-    node_.in_parallel(groups.size(), [&](std::size_t i) {
+    node.in_parallel(groups.size(), [&](std::size_t i) {
         try {
             by_group[i] = codec::unpack<std::vector<lock_wait_edges>>(
-                node_.ask(groups[i], group_request_kind::waits, {}, nullptr, node_.limits().report_interval));
+                node.ask(groups[i], group_request_kind::waits, {}, nullptr, node.limits().report_interval));
         } catch (std::exception const&) {
             by_group[i].clear();  // A group without a leader has no locks.
         }

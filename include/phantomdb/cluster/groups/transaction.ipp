@@ -1,6 +1,7 @@
 /// @file Takes the locks of a `distributed_transaction`, and tells it what others have changed.
 #pragma once
 
+#include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
@@ -124,7 +125,7 @@ void distributed_transaction::require_locks() const {
 
 lock_result distributed_transaction::order_locks(owner_type& owner, group_id group, lock_order& order) {
     constexpr int most_attempts = 3;
-    order.identity.id = id_;
+    order.identity.id = lock_identity(node_.process(), owner.id());
     order.identity.gives_way |= gives_way_;
     order.timeout_ms = owner.options().lock_timeout.count;
     count_root_locks(owner);

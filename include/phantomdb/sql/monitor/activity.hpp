@@ -9,7 +9,9 @@
 
 #include <array>
 #include <map>
+#include <set>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace phantomdb::sql {
@@ -64,7 +66,9 @@ struct lock_row {
 /// A copy, made without stopping anybody: a session may have moved on between two of its parts.
 class activity {
 public:
-    explicit activity(instance::shared_state& shared);
+    /// With a `reader`, it also has the waits in Raft groups that other nodes lead, if they concern this node's
+    /// sessions. It then calls those nodes, unless all other sessions are idle.
+    explicit activity(instance::shared_state& shared, session_context const* reader = nullptr);
 
     std::vector<mvcc::lock_table::queued_request> waits;  ///< oldest first
     std::map<std::int32_t, session_row> sessions;
@@ -75,11 +79,17 @@ public:
     std::vector<lock_row> locks(mvcc::local_shard& root) const;
 
 private:
+    void add_remote_waits(instance::shared_state& shared, std::int32_t reader);
+
     std::map<std::uint64_t, std::int32_t> by_transaction_;
+    std::set<std::tuple<std::uint64_t, std::string, mvcc::lock_mode>> remote_holders_;  // They block some of `waits`.
 };
 
 /// Returns whether a transaction waits for a lock in a Raft group that this node leads, or on a single server.
 bool has_lock_waits(instance::shared_state& shared);
+
+/// Returns whether locks may lie in Raft groups that other nodes lead.
+bool has_several_groups(instance::shared_state& shared);
 
 /// Brings the statistics of statements up to date.
 void collect_runs(instance::shared_state& shared);

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <algorithm>
@@ -71,7 +73,45 @@ bool has_lock_waits(instance::shared_state& shared) {
                                [](auto const& store) { return store->locks().waiting() > 0; });
 }
 
-activity::activity(instance::shared_state& shared) : waits(waits_in_all_groups(*shared.shard)) {
+bool has_several_groups(instance::shared_state& shared) {
+    return shared.replicated && shared.replicated->groups().is_active();
+}
+
+void activity::add_remote_waits(instance::shared_state& shared, std::int32_t reader) {
+    using name = cluster::lock_wait_edges::transaction_name;
+    auto const holds_locks = [&](auto const& entry) {
+        return entry.second.phase != session_phase::idle && entry.first != reader;
+    };
+    if (!std::ranges::any_of(sessions, holds_locks)) return;
+    cluster::group_node& node = shared.replicated->groups();
+    std::map<name, std::uint64_t> own;
+    for (auto const& [transaction, pid] : by_transaction_)
+        own[{0, cluster::lock_identity(node.process(), transaction)}] = transaction;
+    // The transactions of other nodes get IDs that none of this node has.
+    auto const owner_of = [&](name const& transaction) {
+        constexpr std::uint64_t foreign_bit = std::uint64_t{1} << 62;
+        return own.contains(transaction) ? own.at(transaction) : transaction.second % foreign_bit + foreign_bit;
+    };
+
+    std::vector<cluster::group_id> groups = node.map()->ready_groups();
+    std::erase_if(groups, [&](auto group) { return !node.has_leader(group) || node.leader_of(group) == node.self(); });
+    for (cluster::lock_wait_edges const& wait : cluster::collect_waits(node, groups)) {
+        auto const is_own = [&](name const& transaction) { return own.contains(transaction); };
+        if (!is_own(wait.waiter) && std::ranges::none_of(wait.blockers, is_own)) continue;
+        using clock = std::chrono::system_clock;
+        waits.push_back(
+            {owner_of(wait.waiter), wait.key, wait.mode, clock::time_point(clock::duration(wait.since)), {}});
+        for (std::size_t i = 0; i < wait.blockers.size(); ++i) {
+            auto const [mode, is_granted] = wait.blocker_locks.at(i);
+            waits.back().blockers.push_back({owner_of(wait.blockers[i]), mode, is_granted});
+            if (is_granted) remote_holders_.emplace(owner_of(wait.blockers[i]), wait.key, mode);
+        }
+    }
+    std::ranges::sort(waits, {}, &mvcc::lock_table::queued_request::since);
+}
+
+activity::activity(instance::shared_state& shared, session_context const* reader)
+    : waits(waits_in_all_groups(*shared.shard)) {
     {
         std::lock_guard const hold(shared.sessions_mutex);
         for (auto const& [pid, entry] : shared.sessions) {
@@ -94,6 +134,8 @@ activity::activity(instance::shared_state& shared) : waits(waits_in_all_groups(*
         std::tie(row.wait_type, row.wait_event) = wait_words[static_cast<std::size_t>(row.wait)];
         if (row.transaction != 0) by_transaction_[row.transaction] = pid;
     }
+    if (reader != nullptr && has_several_groups(shared))
+        add_remote_waits(shared, static_cast<std::int32_t>(reader->facts.process_id));
     for (auto const& request : waits) {
         session_row const* const waiter = session_of(request.transaction);
         if (waiter == nullptr) continue;
@@ -125,6 +167,7 @@ std::vector<lock_row> activity::locks(mvcc::local_shard& root) const {
         bool const is_common = target.type == "tuple" || storage::object_of(key) == schema::group_records_id;
         if (!is_common || wanted.contains(key)) rows.push_back({target, owner, mode});
     };
+    for (auto const& [owner, key, mode] : remote_holders_) add(owner, key, mode);
     root.locks().for_each_held(add);
     for (auto const& store : mvcc::other_stores(root)) {
         store->locks().for_each_held([&](std::uint64_t owner, std::string_view key, mvcc::lock_mode mode) {

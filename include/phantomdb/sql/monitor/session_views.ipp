@@ -84,7 +84,7 @@ nullable_datum state_cell(session_row const& row) { return or_null(row.started =
 
 void fill_sessions(system_rows& rows) {
     parsed_cells parsed(rows);
-    activity const present(rows.session.shared);
+    activity const present(rows.session.shared, &rows.session);
     for (auto const& [pid, whole] : present.sessions) {
         session_row const row = censored_for(rows.session, whole);
         auto const address = env::parse_address(row.client);
@@ -98,7 +98,7 @@ void fill_sessions(system_rows& rows) {
 }
 
 void fill_locks(system_rows& rows) {
-    activity const present(rows.session.shared);
+    activity const present(rows.session.shared, &rows.session);
     session_row const nobody{};
     for (lock_row const& lock : present.locks(*rows.session.shared.shard)) {
         session_row const* const known = present.session_of(lock.owner);
@@ -124,8 +124,9 @@ void fill_progress(system_rows& rows) {
 }
 
 void fill_blocking(system_rows& rows) {
-    if (!has_lock_waits(rows.session.shared)) return;  // pg_blocking_pids asks for each session
-    activity const present(rows.session.shared);
+    // pg_blocking_pids asks for each session.
+    if (!has_lock_waits(rows.session.shared) && !has_several_groups(rows.session.shared)) return;
+    activity const present(rows.session.shared, &rows.session);
     auto const row_of = [&](std::uint64_t owner) {
         session_row const* const row = present.session_of(owner);
         return row ? censored_for(rows.session, *row) : session_row();
