@@ -35,14 +35,17 @@ TEST_CASE("who begins anew has nothing left, keeps what it had aside, and is ano
             test::write_file(folder / (part + "/file"), life);
         }
         test::write_file(folder / "phantomdb.conf", "work_mem = 1MB\n");
-        before.replicas[1] = 0x1'0000'0003;
+        bool const keeps_groups = life == "first";
+        before.replicas.clear();
+        if (keeps_groups) before.replicas[1] = 0x1'0000'0003;
         store_node_file(environment, directory, before);
 
         node_file now = begin_anew(environment, directory, before);
         CHECK(number_of(now.node) == 3);
         CHECK(now.node != before.node);
         CHECK(now.joins);
-        CHECK(now.replicas.empty());
+        CHECK(now.replicas == before.replicas);
+        CHECK(now.data == (keeps_groups ? before.data : 0));
         CHECK(now.peers == before.peers);
         // A crash here, or with one of the folders moved: what is in the file goes on with it.
         REQUIRE(load_node_file(environment, directory) == now);
@@ -54,8 +57,9 @@ TEST_CASE("who begins anew has nothing left, keeps what it had aside, and is ano
         CHECK(now.aside.empty());
         CHECK(load_node_file(environment, directory) == now);
         for (std::string const part : {"store", "raft", "groups"}) {
-            CHECK_FALSE(std::filesystem::exists(folder / part));
-            CHECK(test::read_file(folder / (aside + "/" + part + "/file")) == life);
+            bool const stays = keeps_groups && part == "groups";
+            CHECK(std::filesystem::exists(folder / part) == stays);
+            CHECK(test::read_file(folder / ((stays ? "" : aside + "/") + part + "/file")) == life);
         }
         CHECK(std::filesystem::exists(folder / "phantomdb.conf"));
         before = now;

@@ -19,8 +19,9 @@
 # replication.group_placement      which Raft groups exist, where their replicas are, and where new tables go.
 # replication.group_queries   queries over Raft groups answer as a single server; their calls; alerts about groups.
 # replication.group_hosts     a node with several groups hands them over when it stops, and starts without their files.
+# replication.lost_groups     groups with one replica lose their node or their files; lock waits in groups of other nodes.
 # replication.point_in_time   the WAL archive of a cluster through kills and moves; restores from it, and what they refuse.
-foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_transactions feeds subscriptions nodes any_node regions shards legacy_shards remote_rows pipelines spread reservations amounts logical)
+foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_transactions lost_groups feeds subscriptions nodes any_node regions shards legacy_shards remote_rows pipelines spread reservations amounts logical)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

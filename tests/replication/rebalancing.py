@@ -140,6 +140,24 @@ class Moves(Rebalancing):
         self.sql(node, "update accounts set balance = 0 where id <= 2")
         self.split_for_size_and_join_a_family(node)
 
+    def test_a_move_keeps_the_rows_that_its_target_owns(self) -> None:
+        """The source reports the ranges of a staged commit as changed, also those that are wholly in the target."""
+        node = self.cluster()[0]
+        servers.use_groups(node, 3)
+        self.sql(node, """create table a (tenant int, n int, pad text, primary key (tenant, n)) with (shard_by = 'hash(tenant)');
+            create table b (like a including all) with (beside = 'a'); create table c (like a including all) with (beside = 'a')""")
+        tenants = self.sql(node, """select min(i) from generate_series(1, 50) i join phantom.shards on shard = phantom.shard_of('a', i)
+            group by raft_group order by raft_group""")
+        with Client(node) as writer:
+            self.assertEqual(writer("set phantomdb.operator_memory = 64; begin"), [])
+            for table, tenant in zip("abc", tenants, strict=True):
+                self.assertEqual(writer(f"insert into {table} select {tenant}, i, repeat('x', 500) from generate_series(1, 2000) i"), [])
+            self.sql(node, "select phantom.set_goal('groups', '2')")
+            self.eventually(node, "select count(*) from phantom.shards where state = 'copying'", ["1"])
+            self.assertEqual(writer("commit"), [])
+        self.eventually(node, "select count(*) from phantom.shards where raft_group = 3", ["0"])
+        self.assertEqual(self.sql(node, "select count(*) from a; select count(*) from b; select count(*) from c"), ["2000"] * 3)
+
     def split_for_size_and_join_a_family(self, node: servers.Phantomd) -> None:
         self.sql(node, f"create table notes (account int primary key, n int); insert into notes select i, 0 from generate_series(1, {ACCOUNTS}) i")
         self.sql(node, "select phantom.set_goal('shard_size', '300kB')")

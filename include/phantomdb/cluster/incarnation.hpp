@@ -39,15 +39,16 @@ raft::node_id next_incarnation(Environment& environment, raft::node_id number) {
 
 /// Makes another incarnation of `self`, which has nothing, and has to be taken in by the others. What is stored in `directory` goes into
 /// a folder of its own there, which `self.aside` names until that is done: `put_aside` does it, or goes on with it after a crash.
+/// The replicas in `self.replicas` stay, because their Raft IDs do not depend on the incarnation. So does `self.data` then, by
+/// which the others know that the directory is the same.
 template <env::environment Environment>
 node_file begin_anew(Environment& environment, std::string const& directory, node_file self) {
     int n = 1;
     while (environment.exists(env::join(directory, "damaged-" + std::to_string(n)))) ++n;
     self.aside = "damaged-" + std::to_string(n);
     self.node = next_incarnation(environment, self.node);
-    self.data = 0;
+    if (self.replicas.empty()) self.data = 0;
     self.joins = true;
-    self.replicas.clear();
     // First: without it, a node that has nothing would found a cluster.
     store_node_file(environment, directory, self);
     return self;
@@ -58,6 +59,7 @@ void put_aside(Environment& environment, std::string const& directory, node_file
     std::string const folder = env::join(directory, self.aside);
     environment.create_directory(folder);
     for (std::string_view const part : {"store", "raft", "image", "groups"}) {
+        if (part == "groups" && !self.replicas.empty()) continue;
         std::string const from = env::join(directory, part);
         if (environment.exists(from)) environment.rename(from, env::join(folder, part));
     }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/root_role.hpp>
 
+#include <algorithm>
 #include <random>
 
 namespace phantomdb::cluster {
@@ -161,9 +162,20 @@ void root_role::record_groups(std::map<group_id, node_id> const& replicas) {
 std::string root_role::judge_greeting(hello const& said) {
     if (said.joins && has_connected_predecessor(said.from))
         return "another process is connected as node " + std::to_string(number_of(said.from));
-    if (said.joins && said.from != number_of(said.from) && replica_->machine().would_replace_last_copy(said.from)) {
+    // A node that has replaced only its root replica keeps the others.
+    auto const keeps_replicas = [&] {
+        if (said.data == 0) return false;
+        std::lock_guard const hold(replica_->mutex());
+        return std::ranges::any_of(self_.peers, [&](auto const& peer) {
+            return peer.first != said.from && number_of(peer.first) == number_of(said.from) &&
+                   peer.second.data == said.data;
+        });
+    };
+    if (said.joins && said.from != number_of(said.from) && replica_->machine().would_replace_last_copy(said.from) &&
+        !keeps_replicas()) {
         return "the earlier directory of node " + std::to_string(number_of(said.from)) +
-               " has the only copy of a shard: start with that, or give it up by phantom.remove_node(" +
+               " has the only copy of a shard, or one that its Raft group needs now: start with that, or give it up by "
+               "phantom.remove_node(" +
                std::to_string(number_of(said.from)) + ", true)";
     }
     if (said.newest_protocol < first_protocol_with_calls && replica_->machine().has_shards())

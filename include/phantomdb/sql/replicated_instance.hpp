@@ -177,10 +177,16 @@ public:
 
     bool has_shards() const override { return !calls_.shards().legacy().map()->empty(); }
     bool would_replace_last_copy(cluster::node_id joiner) const override {
+        auto const is_earlier = [&](cluster::node_id node) {
+            return node != joiner && cluster::number_of(node) == cluster::number_of(joiner);
+        };
+        // The record has the voters that a group should have. Only a leader on another node shows that it can do without
+        // this one, and not even that while a single replica moves, because the old and the new one may both vote.
         auto const is_replaced = [&](auto const& entry) {
-            auto const& replicas = entry.second.replicas;
-            return entry.second.is_ready && replicas.size() == 1 && replicas.begin()->second != joiner &&
-                   cluster::number_of(replicas.begin()->second) == cluster::number_of(joiner);
+            auto const& [group, record] = entry;
+            bool const is_led = calls_.groups().has_leader(group) && !is_earlier(calls_.groups().leader_of(group));
+            return record.is_ready && std::ranges::any_of(record.replicas | std::views::values, is_earlier) &&
+                   (record.voters.size() == 1 || !is_led);
         };
         if (calls_.groups().is_active() && std::ranges::any_of(calls_.groups().map()->groups(), is_replaced))
             return true;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/divided_commit.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/mvcc/staging/commit_writer.hpp>
@@ -104,6 +105,7 @@ void distributed_transaction::join_prepared_groups(owner_type& owner, mvcc::own_
     writes_in(root_group).erase(key);
     auto const others = codec::unpack<prepared_groups>(*record);
     for (group_id const group : others.groups) {
+        if (was_removed(node_.root().shard().stored(), group)) continue;
         // The lock waits for the outcome of PREPARE TRANSACTION, which reaches the root group first.
         lock_in(owner, group, {mvcc::held_content_key(others.name), mvcc::lock_mode::update}, mvcc::lock_wait::block);
         writes_in(group).erase(mvcc::held_label_key(others.name));

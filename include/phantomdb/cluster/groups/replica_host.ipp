@@ -3,6 +3,7 @@
 #include <phantomdb/cluster/groups/replica_host.hpp>
 
 #include <phantomdb/cluster/groups/hosted_replica.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/store_shares.hpp>
 
 #include <algorithm>
@@ -60,6 +61,11 @@ public:
             report.store_bytes = used_bytes(counted.store);
             report.commits = counted.commits;
         }
+        for (auto const& [group, id] : inherited_) {
+            replica_report& report = reports.emplace_back();
+            report.group = group;
+            report.id = id;
+        }
         return reports;
     }
 
@@ -110,7 +116,9 @@ private:
         std::map<group_id, node_id> listed;
         for (auto const& [group, record] : map.groups()) {
             for (auto const& [id, node] : record.replicas) {
-                if (node == root_.id()) listed[group] = id;
+                // An earlier incarnation of this node may have opened the replica.
+                auto const recorded = roster_.find(group);
+                if (node == root_.id() || (recorded != roster_.end() && recorded->second == id)) listed[group] = id;
             }
         }
         return listed;
@@ -177,13 +185,21 @@ private:
     bool open_listed(group_map const& map) {
         bool are_all_open = true;
         auto const listed = listed_in(map);
+        std::map<group_id, node_id> inherited;
         for (auto const& [group, id] : listed) {
             auto const recorded = roster_.find(group);
             bool const has_run = recorded != roster_.end() && recorded->second == id;
             bool const is_new = recorded == roster_.end() && current_at_;
             if (replicas_.contains(group) || (!has_run && !is_new)) continue;
+            if (map.groups().at(group).replicas.at(id) != root_.id()) {
+                // It waits until the map has this incarnation, because a leader's replica might be replaced otherwise.
+                inherited[group] = id;
+                continue;
+            }
             local_replica local{id, nullptr};
             try {
+                if (was_removed(root_store_.stored(), group))
+                    throw error(errc::data_corrupted, "its group was given up");
                 local.running = open({group, id, has_run}, map.groups().at(group), listed.size());
                 last_trouble_.erase(group);
             } catch (error const& failure) {
@@ -199,6 +215,8 @@ private:
             replicas_.emplace(group, std::move(local));
             are_settings_new_ = true;
         }
+        std::lock_guard const hold(mutex_);
+        inherited_ = std::move(inherited);
         return are_all_open;
     }
 
@@ -347,9 +365,10 @@ private:
     std::vector<double> shares_;
     bool has_groups_ = false, are_settings_new_ = false, may_have_unused_directories_ = true;
 
-    mutable std::mutex mutex_;  // It guards these two. Only the thread changes `replicas_`.
+    mutable std::mutex mutex_;  // It guards these three. Only the thread changes the last two.
     replica_host_settings settings_;
     std::map<group_id, local_replica> replicas_;
+    std::map<group_id, node_id> inherited_;  // The map still has these under an earlier incarnation of this node.
 
     std::once_flag stopped_;
     std::thread thread_;

@@ -1,4 +1,5 @@
-/// @file Gives out the numbers of new shards and Raft groups. No number is used twice.
+/// @file Gives out the numbers of new shards and Raft groups, and knows those of former groups. No number is
+/// used twice.
 #pragma once
 
 #include <phantomdb/cluster/groups/map.hpp>
@@ -10,11 +11,25 @@ namespace phantomdb::cluster {
 
 inline std::string last_group_key() { return group_key(group_key_kind::last_number) + 'g'; }
 inline std::string last_shard_key() { return group_key(group_key_kind::last_number) + 's'; }
+inline std::string given_up_key(group_id group) {
+    return group_key(group_key_kind::last_number) + 'x' + big_endian(group);
+}
 
-/// Tells a group that no longer exists from one that a snapshot of the root group does not know yet.
+/// Tells a group that no longer exists, or was given up, from one that a snapshot of the root group does not know yet.
 template <class Snapshot>
 bool was_removed(Snapshot const& root, group_id group) {
-    return group != root_group && !root.get(group_record_key(group)) && group <= stored_number(root, last_group_key());
+    if (group == root_group) return false;
+    return root.get(given_up_key(group)) ||
+           (!root.get(group_record_key(group)) && group <= stored_number(root, last_group_key()));
+}
+
+/// Records for good that a lost group will never answer, and commits `transaction`, which is a new one. Commits that
+/// wait for the group then get an outcome and release their locks. Removing the group needs these locks, so this takes
+/// none.
+template <class Transaction>
+void give_up_group(Transaction transaction, group_id group) {
+    transaction.put(given_up_key(group), {});
+    transaction.commit();
 }
 
 /// Returns the first of `count` numbers in a row, and commits `transaction`, which is a new one. The caller's own

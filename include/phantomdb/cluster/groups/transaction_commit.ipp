@@ -1,8 +1,10 @@
 /// @file Commits a `distributed_transaction`, in one group or in several, and finishes its attempts.
 #pragma once
 
+#include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/divided_commit.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
@@ -47,6 +49,7 @@ void distributed_transaction::lock_metadata(owner_type& owner, divided_commit& c
     lock_in(owner, root_group, version, mvcc::lock_wait::block);
     if (!commit.changes.defines) return;
     for (group_id const group : node_.map()->ready_groups()) {
+        if (finishes_prepared_ && was_removed(node_.root().shard().stored(), group)) continue;
         if (group != root_group) lock_in(owner, group, version, mvcc::lock_wait::block);
     }
 }
@@ -112,6 +115,9 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
         }
         if (finishes_prepared_) {
             for (auto& [group, part] : commit.parts) part.claims.clear();
+            // The rows of a lost group were given up, and the rest of the transaction must still be able to commit.
+            std::erase_if(commit.parts,
+                          [&](auto const& part) { return was_removed(node_.root().shard().stored(), part.first); });
         }
         if (lock_moving_shards(owner, commit)) return commit;
     }
@@ -151,7 +157,7 @@ std::map<group_id, commit_order> distributed_transaction::orders_of(owner_type& 
             order.reads.emplace();
             order.position = ~storage::lsn_type{0};
         }
-        order.locks.identity.id = id_;
+        order.locks.identity.id = lock_identity(node_.process(), owner.id());
         order.locks.timeout_ms = owner.options().lock_timeout.count;
         order.is_stamped = commit.is_stamped;
         order.leaves_catalog_to_leader = leaves_catalog_;

@@ -275,7 +275,9 @@ bool await_locked_tables(session_core& session, compiled_query const& query) {
     auto const& replica = session.shared.replica;
     bool const cannot_ask_leader = replica && !replica->takes_writes() &&
                                    (session.settings.active().reads_locally || !replica->leader_takes_calls());
-    if (query.bound.tables.empty() || cannot_ask_leader) return false;
+    // A new snapshot may wait for undecided DDL, and the system tables must then still show why.
+    auto const is_stored = [](auto const& table) { return table != nullptr && table->id >= schema::first_user_id; };
+    if (cannot_ask_leader || std::ranges::none_of(query.bound.tables, is_stored)) return false;
     session.shared.barriers.await(session, query.bound.tables);
     return renew_snapshot(session);
 }

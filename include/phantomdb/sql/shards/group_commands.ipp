@@ -1,6 +1,7 @@
 /// @file Implements sql/shards/group_commands.hpp.
 #pragma once
 
+#include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/session/core.hpp>
@@ -30,11 +31,15 @@ std::string node_called(raft::node_id number) { return "node " + std::to_string(
 class group_map_edit {
 public:
     explicit group_map_edit(session_core& session, bool removes_group = false) : session_(session) {
-        if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
+        require_writes(session);
         if (removes_group) session.transaction()->lock(cluster::group_key(cluster::group_key_kind::group_list));
         session.transaction()->lock(cluster::group_key(cluster::group_key_kind::schema_version));
         session.shared.replicated->groups().root().catch_up();
         map_ = own_group_map(session);
+    }
+
+    static void require_writes(session_core& session) {
+        if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
     }
 
     /// It lacks the changes that this object has made.
@@ -83,6 +88,18 @@ bool can_spare_node(cluster::group_picture const& root, cluster::group_record co
     };
     auto const remaining = std::ranges::count_if(cluster::holding_nodes(record, facts), remains);
     return 2 * static_cast<std::size_t>(remaining) > facts.actual->voters.size();
+}
+
+/// A transaction that is prepared in several groups prevents the removal of any group until a client finishes it.
+void require_no_prepared_groups(session_core& session) {
+    session.shared.replicated->groups().root().catch_up();
+    mvcc::read_view<storage::database_store> const root(session.shared.shard->stored(), {}, nullptr);
+    for (mvcc::held_label const& label : mvcc::held_labels(root)) {
+        if (!root.get(cluster::prepared_groups_key(label.name))) continue;
+        throw group_refusal("cannot reset the shard while transaction \"" + label.name + "\" is prepared",
+                            "COMMIT PREPARED and ROLLBACK PREPARED now work without the lost Raft group. Finish the "
+                            "transactions in pg_prepared_xacts, and reset the shard again.");
+    }
 }
 
 }  // namespace
@@ -180,7 +197,7 @@ void unpin_group_shard(session_core& session, std::uint64_t number) {
 }
 
 void reset_lost_group_shard(session_core& session, std::uint64_t number) {
-    group_map_edit const edit(session, true);
+    group_map_edit::require_writes(session);
     group_survey const survey(session.shared);
     cluster::group_shard const* const committed = survey.map->find(number);
     cluster::group_id const group = committed != nullptr ? committed->group : cluster::root_group;
@@ -188,6 +205,9 @@ void reset_lost_group_shard(session_core& session, std::uint64_t number) {
         cluster::health_of(session.shared.replica->status().picture, survey.map->groups().at(group),
                            survey.facts.at(group)) != cluster::group_health::lost)
         throw error(errc::object_not_in_prerequisite_state, "shard " + std::to_string(number) + " is not lost");
+    cluster::give_up_group(session.begin_apart(), group);
+    require_no_prepared_groups(session);
+    group_map_edit const edit(session, true);
     for (cluster::group_shard shard : edit.map().shards()) {
         if (std::exchange(shard.group, cluster::root_group) != group) continue;
         shard.is_placed_by_hand = false;

@@ -44,6 +44,17 @@ bool keeps_commit_records(cluster::group_node& node, cluster::group_id group) {
     }
 }
 
+/// A node that has replaced its root replica has a new ID, but still has its replicas of the other groups.
+void adopt_replicas(cluster::group_records& records, replica_reports const& reports) {
+    for (auto const& [node, replicas] : reports) {
+        for (cluster::replica_report const& report : replicas) {
+            auto const record = records.find(report.group);
+            if (record != records.end() && record->second.replicas.contains(report.id))
+                record->second.replicas[report.id] = node;
+        }
+    }
+}
+
 }  // namespace
 
 void group_steward::want_groups(std::size_t count) { wanted_ = std::max(wanted_, count); }
@@ -157,11 +168,16 @@ void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_m
         reported_for_ = map.groups();
         reported_at_ = clock::now();
     }
+    adopt_replicas(picture.groups, reports_);
     picture.facts = group_survey::facts_of(shared_.replicated->groups(), map, reports_);
+    // A leader counts for a while after its node has stopped. That node may come back with the only replica.
+    for (auto& [group, facts] : picture.facts) {
+        cluster::member_picture const* const leader = root.find(facts.leader);
+        facts.has_leader = facts.has_leader && leader != nullptr && leader->is_heard;
+    }
     cluster::group_records empty = map.groups();
     for (cluster::group_shard const& shard : map.shards()) empty.erase(shard.group);
-    std::erase_if(emptied_,
-                  [&](auto const& entry) { return !empty.contains(entry.first) || !empty.at(entry.first).is_surplus; });
+    std::erase_if(emptied_, [&](auto const& entry) { return !empty.contains(entry.first); });
     for (auto const& [group, record] : empty) {
         cluster::group_facts& facts = picture.facts[group];
         bool const is_lost = cluster::health_of(root, record, facts) == cluster::group_health::lost;
@@ -170,7 +186,11 @@ void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_m
             emptied_.erase(group);  // Snapshots read its change feeds until it is drained.
             continue;
         }
-        if (!record.is_surplus || !is_unused(group)) continue;
+        if (is_lost && !cluster::was_removed(shared_.shard->stored(), group))
+            cluster::give_up_group(shared_.shard->begin(), group);
+        // The map does not have a lost group as surplus while the cluster needs that many groups.
+        if (!record.is_surplus && !is_lost) emptied_.erase(group);
+        if ((!record.is_surplus && !is_lost) || !is_unused(group)) continue;
         facts.is_unused = is_lost || !record.is_ready ||
                           (facts.has_leader && !keeps_commit_records(shared_.replicated->groups(), group));
     }
