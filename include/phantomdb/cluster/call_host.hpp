@@ -6,13 +6,12 @@
 #include <phantomdb/cluster/participant.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/shard_node.hpp>
+#include <phantomdb/cluster/task_pool.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 
 #include <atomic>
 #include <condition_variable>
-#include <deque>
 #include <functional>
-#include <list>
 #include <memory>
 #include <mutex>
 #include <string_view>
@@ -52,7 +51,6 @@ private:
     void run(std::function<void()> task) override;
 
     void deliver(node_id from, call_message message);
-    void work(std::list<std::thread>::iterator self);
     void keep_time();
 
     replica& node_;
@@ -62,11 +60,9 @@ private:
     shard_node<mvcc::local_shard> shards_;
     std::atomic<bool> serves_{false};
 
-    std::mutex mutex_;  // taken after those of both sides
-    std::condition_variable has_task_, stops_;
-    std::deque<std::function<void()>> tasks_;
-    std::list<std::thread> workers_, ended_workers_;
-    std::size_t idle_workers_ = 0;
+    task_pool tasks_;  // Its mutex is taken after those of both sides.
+    std::mutex mutex_;
+    std::condition_variable stops_;
     bool is_stopping_ = false;
     std::thread ticker_;
 };

@@ -1,11 +1,8 @@
-// A task may wait for a lock as long as another transaction holds it, so no task may wait for a thread: there are as many as tasks
-// run at once. That is one for each session of the other nodes, or for each shard that one of their statements reads at once.
 #pragma once
 
 #include <phantomdb/cluster/call_host.hpp>
 #include <phantomdb/cluster/node_waits.hpp>
 #include <phantomdb/cluster/transaction_link.hpp>
-#include <phantomdb/env/memory_gauge.hpp>
 
 #include <random>
 #include <system_error>
@@ -16,7 +13,6 @@ namespace phantomdb::cluster {
 namespace {
 
 constexpr std::chrono::milliseconds call_tick{100};
-constexpr std::chrono::seconds idle_worker_lifetime{10};
 
 bool is_between_groups(call_kind kind) { return kind == call_kind::about_group || kind == call_kind::leads_group; }
 
@@ -49,14 +45,12 @@ void call_host::stop() {
     coordinator_.stop();
     participant_.stop();
     shards_.stop();
-    std::unique_lock hold(mutex_);
-    is_stopping_ = true;
-    has_task_.notify_all();
+    {
+        std::lock_guard const hold(mutex_);
+        is_stopping_ = true;
+    }
     stops_.notify_all();
-    stops_.wait(hold, [&] { return workers_.empty(); });
-    auto ended = std::exchange(ended_workers_, {});
-    hold.unlock();
-    for (std::thread& worker : ended) worker.join();
+    tasks_.stop();
     if (ticker_.joinable()) ticker_.join();
     groups_.root().history().close();
 }
@@ -107,9 +101,8 @@ void call_host::wait(std::unique_lock<std::mutex>& hold, std::condition_variable
 void call_host::keep_time() {
     std::unique_lock hold(mutex_);
     while (!stops_.wait_for(hold, call_tick, [&] { return is_stopping_; })) {
-        auto ended = std::exchange(ended_workers_, {});
         hold.unlock();
-        for (std::thread& worker : ended) worker.join();
+        tasks_.collect();
         try {
             coordinator_.tick();
             participant_.tick();
@@ -121,42 +114,6 @@ void call_host::keep_time() {
     }
 }
 
-// ---- tasks ----
-
-void call_host::run(std::function<void()> task) {
-    std::lock_guard const hold(mutex_);
-    if (is_stopping_) return;  // only messages to this node itself come so late
-    if (idle_workers_ <= tasks_.size()) {
-        auto const place = workers_.emplace(workers_.end());
-        try {
-            *place = std::thread([this, place] { work(place); });
-        } catch (...) {
-            workers_.erase(place);
-            throw;
-        }
-        ++idle_workers_;
-    }
-    tasks_.push_back(std::move(task));
-    has_task_.notify_one();
-}
-
-void call_host::work(std::list<std::thread>::iterator self) {
-    env::memory_gauge::begin_statement();  // so that what the thread has taken is settled when it ends
-    env::memory_gauge::exemption const no_task_is_left_half_done;
-    std::unique_lock hold(mutex_);
-    while (has_task_.wait_for(hold, idle_worker_lifetime, [&] { return is_stopping_ || !tasks_.empty(); }) &&
-           !tasks_.empty()) {
-        auto task = std::move(tasks_.front());
-        tasks_.pop_front();
-        --idle_workers_;
-        hold.unlock();
-        std::exchange(task, nullptr)();
-        hold.lock();
-        ++idle_workers_;
-    }
-    --idle_workers_;
-    ended_workers_.splice(ended_workers_.end(), workers_, self);
-    if (is_stopping_) stops_.notify_all();
-}
+void call_host::run(std::function<void()> task) { tasks_.run(std::move(task)); }
 
 }  // namespace phantomdb::cluster

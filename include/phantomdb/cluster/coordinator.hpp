@@ -17,6 +17,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <ranges>
@@ -49,7 +50,8 @@ public:
         storage::lsn_type marked_at = 0, position = 0;  // The leader had applied `position` before the commit.
         bool may_have_missed_mark = false;
         mvcc::loss_listener* listener = nullptr;
-        std::condition_variable changed;
+        // It is shared, so that a reply can be signalled without the mutex, when the line may be gone.
+        std::shared_ptr<std::condition_variable> const changed = std::make_shared<std::condition_variable>();
     };
 
     struct call_options {
@@ -81,7 +83,7 @@ public:
         leader_ = leader, term_ = term;
         for (auto const& [number, one] : lines_) {
             if (one->ticket != 0 && one->epoch != term) lose(*one);
-            one->changed.notify_one();
+            one->changed->notify_one();
         }
     }
 
@@ -96,17 +98,20 @@ public:
                     if (batch.bytes.ends_with(one->mark)) one->marked_at = batch.lsn;
                 }
             }
-            if (one->is_lost || (one->awaited && *one->awaited <= last.index)) one->changed.notify_one();
+            if (one->is_lost || (one->awaited && *one->awaited <= last.index)) one->changed->notify_one();
         }
     }
 
     void receive(raft::node_id from, call_message m) {
-        std::lock_guard const hold(mutex_);
+        std::unique_lock hold(mutex_);
         if (m.process != process_) return;
         if (m.kind == call_kind::roll_heard) rolled_number_ = std::max(rolled_number_, m.transaction);
+        std::shared_ptr<std::condition_variable> waiter;
         for (auto const& [number, one] : addressed_by(m)) {
-            if (one->leader == from && one->epoch == m.epoch) hear(*one, m);
+            if (one->leader == from && one->epoch == m.epoch && hear(*one, m)) waiter = one->changed;
         }
+        hold.unlock();  // Otherwise the waiter would wake up only to wait for the mutex.
+        if (waiter != nullptr) waiter->notify_one();
     }
 
     void tick() {
@@ -245,33 +250,37 @@ private:
         return {first, end};
     }
 
-    void hear(line& one, call_message const& m) {
+    /// Returns true if the line's thread must be woken. A roll, which addresses several lines, wakes none.
+    bool hear(line& one, call_message const& m) {
         if (m.kind == call_kind::lost && m.ticket == one.ticket) {
             one.settled = m.applied;
-            return lose(one);
+            lose(one);
+            return false;
         }
         if (m.kind == call_kind::roll_heard && one.ticket != 0) one.heard_at = around_.now();
-        if (m.kind == call_kind::roll_heard || m.serial != one.serial || one.reply) return;
+        if (m.kind == call_kind::roll_heard || m.serial != one.serial || one.reply) return false;
         switch (m.kind) {
-            case call_kind::elsewhere: return one.ticket != 0 ? lose(one) : void();  // a leader is about to begin
+            case call_kind::elsewhere:
+                if (one.ticket != 0) lose(one);  // Otherwise a leader is about to begin.
+                return false;
             case call_kind::missing: one.is_missing = true; break;
             case call_kind::done:
             case call_kind::failed:
-                if (one.ticket != 0 && m.ticket != one.ticket) return;
+                if (one.ticket != 0 && m.ticket != one.ticket) return false;
                 one.ticket = m.ticket;
                 one.reply = m;
                 if (one.mark.empty()) one.position = m.applied;
                 if (one.epoch != term_) lose(one);
                 break;
             case call_kind::working: break;
-            default: return;
+            default: return false;
         }
         one.heard_at = around_.now();
-        one.changed.notify_one();
+        return true;
     }
 
     void lose(line& one) noexcept {
-        one.changed.notify_one();
+        one.changed->notify_one();
         if (std::exchange(one.is_lost, true)) return;
         if (one.listener != nullptr) one.listener->link_lost();
         if (one.number != 0) around_.send(one.leader, message_of(one, call_kind::end));
@@ -340,7 +349,7 @@ private:
                 probe_at = now + pause;
             }
             milliseconds const limit = std::max(probe_at - now, milliseconds(1));
-            around_.wait(hold, one.changed, has_news, how.cancel != nullptr ? std::min(limit, interrupt_poll) : limit);
+            around_.wait(hold, *one.changed, has_news, how.cancel != nullptr ? std::min(limit, interrupt_poll) : limit);
         }
     }
 
@@ -372,7 +381,7 @@ private:
         for (milliseconds pause = limits_.first_probe; !is_settled() && !is_stopped_ && around_.now() < until;) {
             for (call_kind const kind : {call_kind::end, call_kind::probe})
                 around_.send(one.leader, message_of(one, kind));
-            around_.wait(hold, one.changed, [&] { return is_settled() || is_stopped_; }, pause);
+            around_.wait(hold, *one.changed, [&] { return is_settled() || is_stopped_; }, pause);
             pause = std::min(2 * pause, limits_.longest_probe);
         }
         return is_settled();
@@ -391,7 +400,7 @@ private:
     bool await_log(std::unique_lock<std::mutex>& hold, line& one, storage::lsn_type lsn, milliseconds patience) {
         if (find_mark_ || applied_.index >= lsn) return true;
         one.awaited = lsn;
-        around_.wait(hold, one.changed, [&] { return applied_.index >= lsn || is_stopped_; }, patience);
+        around_.wait(hold, *one.changed, [&] { return applied_.index >= lsn || is_stopped_; }, patience);
         one.awaited.reset();
         return applied_.index >= lsn;
     }

@@ -49,7 +49,7 @@ void replica::state::await_work(std::unique_lock<std::mutex>& hold) {
     is_at_work_ = false;
     loop_wakes_at_ = next_duty();
     // Before the notice of that commit is due, so that it need not wake the loop to tell the time.
-    if (lone_waiter_ != nullptr) loop_wakes_at_ = std::min(loop_wakes_at_, clock::now() + notice_delay);
+    if (lone_waiter_ != nullptr) loop_wakes_at_ = std::min(loop_wakes_at_, clock::now() + notice_delay());
     if (!stopping_ && !has_work() && !(notice_due_ && is_notice_needed_)) wake_.wait_until(hold, loop_wakes_at_);
     loop_wakes_at_ = clock::time_point::max();
     wake_.wait(hold, [&] { return !is_at_work_; });
@@ -138,7 +138,7 @@ void replica::state::announce_commit_if_due() {
         notice_due_.reset();
     }
     if (!core.owes_commit_notice()) notice_due_.reset(), announced_ = core.log().committed();
-    else if (!notice_due_) notice_due_ = clock::now() + notice_delay;
+    else if (!notice_due_) notice_due_ = clock::now() + notice_delay();
     owes_notice_ = notice_due_.has_value();
 }
 

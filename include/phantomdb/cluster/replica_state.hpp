@@ -103,11 +103,15 @@ struct replica::state : std::enable_shared_from_this<replica::state> {
 private:
     class group_log;
 
-    static constexpr std::chrono::milliseconds notice_delay{2};
     static constexpr std::uint64_t long_job_bytes = 64u << 10;
     static constexpr std::uint64_t least_lone_commits = 4;
 
     void run();
+    /// Returns how long a commit waits for the next entry to announce it. Sessions do not wait for the followers of other
+    /// groups, and each of many groups has longer pauses between its entries.
+    std::chrono::milliseconds notice_delay() const {
+        return std::chrono::milliseconds(role_->group() == root_group ? 2 : 20);
+    }
     bool has_work() const { return !inbox_.empty() || !jobs_.empty() || member_->has_work(); }
     clock::time_point next_duty() const { return std::min(next_tick_, notice_due_.value_or(next_tick_)); }
     void await_work(std::unique_lock<std::mutex>& hold);

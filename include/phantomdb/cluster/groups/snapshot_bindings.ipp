@@ -178,6 +178,11 @@ group_snapshot::shared_binding group_snapshot::bind_locally(group_id group, read
             return moment.position < node_.last_commit_of(group, key);
         };
         if (moment.position == 0 || std::ranges::any_of(request.keys, is_behind)) return nullptr;
+        // The leader learns the outcome of a prepared commit sooner.
+        auto const writes_keys = [&](auto const& commit) {
+            return wanted_keys{request.keys, {}}.overlaps(commit->writes);
+        };
+        if (std::ranges::any_of(moment.prepared, writes_keys)) return nullptr;
         storage::lsn_type const position = moment.position;
         return install(group, std::move(replica), {std::move(moment), newest_time, position});
     }
