@@ -15,9 +15,11 @@ namespace {
 constexpr std::chrono::milliseconds meter_patience{1000};
 
 void add_samples(cluster::sampled_operations operations, double cost, double seconds, cluster::load_period& period) {
+    constexpr double keys_of_small_operation = 4;  // A larger one counts as several.
     for (auto& keys : operations.samples) {
         double const each = static_cast<double>(operations.count) / static_cast<double>(operations.samples.size());
-        if (!keys.empty()) period.push_back({cost * each / seconds, std::move(keys)});
+        double const size = std::max(1.0, static_cast<double>(keys.size()) / keys_of_small_operation);
+        if (!keys.empty()) period.push_back({cost * size * each / seconds, std::move(keys)});
     }
 }
 
