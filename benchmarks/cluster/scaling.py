@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import argparse
 import contextlib
+import ctypes
 import dataclasses
-import os
 import pathlib
 import re
 import statistics
@@ -27,6 +27,7 @@ import tpcc
 from replication import sql, wait_for
 
 CLIENTS = 36
+COPIES = 3  # A cluster with no more nodes gets no groups by itself.
 ROWS = 100_000
 SETUP = {
     "updates": f"create table t (id int primary key, n bigint, filler text); insert into t select i, 0, repeat('x', 100) from generate_series(1, {ROWS}) i",
@@ -75,16 +76,23 @@ def pgbench(nodes: list[harness.Phantomd], script: pathlib.Path) -> Load:
     return run
 
 
+def processor_microseconds(pid: int) -> float:
+    """Reads the process's own clock. The ticks in /proc are too coarse for the maximum of twelve small figures."""
+    clock = ctypes.c_int()
+    if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
+        raise SystemExit("a node has stopped")
+    return time.clock_gettime(clock.value) * 1e6
+
+
 def spent(nodes: list[harness.Phantomd]) -> list[Cost]:
     """Returns each node's processor time so far, and the bytes that it has exchanged with the other nodes."""
     sockets = subprocess.run(["ss", "-HtinpO", "state", "established"], check=True, capture_output=True, text=True).stdout.splitlines()
     costs = []
     for node in nodes:
         pid = node.process.pid
-        fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
         own = [line for line in sockets if f"pid={pid}," in line and not line.split()[2].endswith(f":{node.port}")]
         moved = sum(int(count) for line in own for count in re.findall(r"bytes_(?:sent|received):(\d+)", line))
-        costs.append(Cost((int(fields[11]) + int(fields[12])) * 1e6 / os.sysconf("SC_CLK_TCK"), moved))
+        costs.append(Cost(processor_microseconds(pid), moved))
     return costs
 
 
@@ -101,19 +109,36 @@ def rest(seconds: int) -> int:
     return 0
 
 
-def measure(nodes: list[harness.Phantomd], load: Load, rounds: int, seconds: int) -> tuple[Cost, float]:
-    """Returns the medians of the busiest node's cost for a commit, and of the commits in a second."""
-    time.sleep(3)
-    idle, idle_seconds, _ = growth(nodes, rest, seconds)
-    times, sizes, rates = [], [], []
-    for _ in range(rounds):
-        costs, duration, commits = growth(nodes, load, seconds)
+@dataclasses.dataclass
+class Trial:
+    """Has a running cluster with its load, and the results of its rounds."""
+
+    nodes: list[harness.Phantomd]
+    load: Load
+    folder: pathlib.Path
+    costs: list[Cost] = dataclasses.field(default_factory=list)
+    rates: list[float] = dataclasses.field(default_factory=list)
+
+    def run_round(self, seconds: int, idle: list[Cost], idle_seconds: float) -> None:
+        costs, duration, commits = growth(self.nodes, self.load, seconds)
         share = duration / idle_seconds
         pairs = list(zip(costs, idle, strict=True))
-        times.append(max(busy.microseconds - quiet.microseconds * share for busy, quiet in pairs) / commits)
-        sizes.append(max(busy.bytes - quiet.bytes * share for busy, quiet in pairs) / commits)
-        rates.append(commits / duration)
-    return Cost(statistics.median(times), statistics.median(sizes)), statistics.median(rates)
+        microseconds = max(busy.microseconds - quiet.microseconds * share for busy, quiet in pairs)
+        moved = max(busy.bytes - quiet.bytes * share for busy, quiet in pairs)
+        self.costs.append(Cost(microseconds / commits, moved / commits))
+        self.rates.append(commits / duration)
+
+    def median(self) -> Cost:
+        return Cost(statistics.median(cost.microseconds for cost in self.costs), statistics.median(cost.bytes for cost in self.costs))
+
+
+def measure(trials: list[Trial], rounds: int, seconds: int) -> None:
+    """Loads the clusters in turns."""
+    time.sleep(3)
+    idling = [growth(trial.nodes, rest, 3) for trial in trials]
+    for _ in range(rounds):
+        for trial, (idle, idle_seconds, _) in zip(trials, idling, strict=True):
+            trial.run_round(seconds, idle, idle_seconds)
 
 
 def await_balance(url: str, load: Load, most_seconds: int) -> None:
@@ -128,29 +153,42 @@ def await_balance(url: str, load: Load, most_seconds: int) -> None:
             known, changed = now, time.monotonic()
 
 
-def run_one(arguments: argparse.Namespace, work: str, size: int) -> tuple[Cost, float, str]:
+def prepare(stack: contextlib.ExitStack, arguments: argparse.Namespace, work: str, size: int) -> Trial:
+    folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
+    nodes = start_cluster(stack, arguments.build.resolve() / "phantomd", folder, size)
+    url = url_of(nodes[0])
+    if arguments.fixed_groups:
+        sql(url, f"select phantom.set_goal('groups', '{size}')")
+        wait_for(url, f"select count(*) = {size} from phantom.groups where raft_group > 0 and state = 'ready'")
+    if work == "tpcc":
+        tpcc.load(arguments.tpcc, folder, nodes[0].port, arguments.shrink)
+        load = tpcc.clients(folder, [node.port for node in nodes], CLIENTS)
+    else:
+        sql(url, SETUP[work])
+        (folder / "script").write_text(SCRIPTS[work])
+        load = pgbench(nodes, folder / "script")
+    if arguments.fixed_groups or size <= COPIES:
+        load(arguments.seconds)
+    else:
+        await_balance(url, load, arguments.warm_up)
+    return Trial(nodes, load, folder)
+
+
+def run_work(arguments: argparse.Namespace, work: str) -> None:
     with contextlib.ExitStack() as stack:
-        folder = pathlib.Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        nodes = start_cluster(stack, arguments.build.resolve() / "phantomd", folder, size)
-        url = url_of(nodes[0])
-        if arguments.fixed_groups:
-            sql(url, f"select phantom.set_goal('groups', '{size}')")
-            wait_for(url, f"select count(*) = {size} from phantom.groups where raft_group > 0 and state = 'ready'")
-        if work == "tpcc":
-            tpcc.load(arguments.tpcc, folder, nodes[0].port, arguments.shrink)
-            load = tpcc.clients(folder, [node.port for node in nodes], CLIENTS)
-        else:
-            sql(url, SETUP[work])
-            (folder / "script").write_text(SCRIPTS[work])
-            load = pgbench(nodes, folder / "script")
-        if arguments.fixed_groups:
-            load(arguments.seconds)
-        else:
-            await_balance(url, load, arguments.warm_up)
-        cost, rate = measure(nodes, load, arguments.rounds, arguments.seconds)
-        if work == "tpcc":
-            tpcc.check(url)
-        return cost, rate, sql(url, "select count(distinct raft_group) from phantom.shards")
+        trials = [prepare(stack, arguments, work, int(size)) for size in arguments.nodes.split(",")]
+        measure(trials, arguments.rounds, arguments.seconds)
+        first = trials[0].median()
+        for trial in trials:
+            cost, url = trial.median(), url_of(trial.nodes[0])
+            columns = [work, str(len(trial.nodes)), sql(url, "select count(distinct raft_group) from phantom.shards")]
+            columns += [f"{cost.microseconds:.0f}", f"{cost.microseconds / first.microseconds:.2f}"]
+            columns += [f"{cost.bytes:.0f}", f"{cost.bytes / first.bytes:.2f}", f"{statistics.median(trial.rates):.0f}"]
+            print(f"| {' | '.join(columns)} |", flush=True)
+            if work == "tpcc":
+                tpcc.check(url)
+        if work == "tpcc" and arguments.kills > 0:
+            tpcc.check_after_faults(trials[-1].folder, trials[-1].nodes, url_of, arguments.kills)
 
 
 def main() -> None:
@@ -164,15 +202,11 @@ def main() -> None:
     parser.add_argument("--fixed-groups", action="store_true", help="set the goal groups to the number of nodes, and do not wait")
     parser.add_argument("--tpcc", type=pathlib.Path)
     parser.add_argument("--shrink", type=int, choices=(1, 10), default=1, help="divide TPC-C's items, customers and orders by this")
+    parser.add_argument("--kills", type=int, default=6, help="after TPC-C's rounds, kill so many nodes while shards move")
     arguments = parser.parse_args()
     print("| Work | Nodes | Groups with shards | µs | Ratio | Bytes | Ratio | Commits a second |\n|---|--:|--:|--:|--:|--:|--:|--:|")
     for work in arguments.work.split(","):
-        first = None
-        for size in map(int, arguments.nodes.split(",")):
-            cost, rate, groups = run_one(arguments, work, size)
-            first = first or cost
-            time_columns = f"{cost.microseconds:.0f} | {cost.microseconds / first.microseconds:.2f}"
-            print(f"| {work} | {size} | {groups} | {time_columns} | {cost.bytes:.0f} | {cost.bytes / first.bytes:.2f} | {rate:.0f} |", flush=True)
+        run_work(arguments, work)
 
 
 if __name__ == "__main__":

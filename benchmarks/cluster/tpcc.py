@@ -5,8 +5,10 @@ from __future__ import annotations
 import pathlib
 import re
 import subprocess
+import time
 from collections.abc import Callable
 
+import harness
 from replication import sql
 
 WAREHOUSES = 12
@@ -44,7 +46,9 @@ def load(scripts: pathlib.Path, folder: pathlib.Path, port: int, shrink: int) ->
                 text = re.sub(rf"\b{number + 1}\b", str(number // shrink + 1), text)
         else:
             text = re.sub(r"\b210[01]\b", lambda match: str(int(match[0]) - 2100 + 2100 // shrink), text)
-        (folder / script.name).write_text(text)
+        # A district has a customer of every last name that clients ask for. A client that finds none dies with its locks.
+        text = re.sub(r"NURand\(255, ?0, ?999\)", f"NURand(255, 0, {1000 // shrink - 1})", text)
+        (folder / script.name).write_text(text.replace("c_id <= 1000", f"c_id <= {1000 // shrink}"))
     subprocess.run(sysbench(port, "--threads=2", "prepare"), cwd=folder, check=True, stdout=subprocess.DEVNULL)
 
 
@@ -66,3 +70,28 @@ def check(url: str) -> None:
     for condition in CONDITIONS:
         if sql(url, condition) != "0":
             raise SystemExit(f"a consistency condition of TPC-C does not hold: {condition}")
+
+
+def check_after_faults(folder: pathlib.Path, nodes: list[harness.Phantomd], url_of: Callable[[harness.Phantomd], str], kills: int) -> None:
+    """Kills one node after another under load, while the tables move to fewer groups. Then it checks the conditions."""
+    progress = "select sum(d_next_o_id) from district1", "select string_agg(shard || ':' || raft_group, ',' order by shard) from phantom.shards"
+    before = [sql(url_of(nodes[0]), query) for query in progress]
+    sql(url_of(nodes[0]), f"select phantom.set_goal('groups', '{max(2, len(nodes) // 2)}')")
+    for number in range(kills):
+        words = "--threads=1", "--time=60", "--trx_level=RC", "run"
+        runs = [subprocess.Popen(sysbench(node.port, *words), cwd=folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for node in nodes]
+        time.sleep(4)
+        victim = nodes[number * 5 % len(nodes)]
+        victim.process.kill()
+        victim.process.wait()
+        time.sleep(4)
+        victim.launch()
+        victim.wait_until_ready()
+        for run in runs:  # A client that has met an error may never end.
+            run.kill()
+            run.wait()
+    after = [sql(url_of(nodes[0]), query) for query in progress]
+    if any(old == new for old, new in zip(before, after, strict=True)):
+        raise SystemExit("no order was placed, or no shard has moved")
+    check(url_of(nodes[0]))
+    print(f"The consistency conditions hold after {kills} kills during moves, with {int(after[0]) - int(before[0])} new orders.")
