@@ -18,6 +18,7 @@
 #include <phantomdb/cluster/groups/change_watch.ipp>
 #include <phantomdb/cluster/groups/deadlocks.ipp>
 #include <phantomdb/cluster/groups/divided_commit.ipp>
+#include <phantomdb/cluster/groups/everywhere_tables.ipp>
 #include <phantomdb/cluster/groups/feed_drain.ipp>
 #include <phantomdb/cluster/groups/group_plan.ipp>
 #include <phantomdb/cluster/groups/group_role.ipp>

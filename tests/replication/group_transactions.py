@@ -2,6 +2,7 @@
 """Transactions, snapshots and DDL over several Raft groups, on real servers."""
 
 import re
+import signal
 import subprocess
 import threading
 import time
@@ -148,6 +149,74 @@ class Groups(stage.Stage):
         # The oracle moves its bound about once a second, and records of earlier commits are deleted.
         self.assertLess(int(self.sql(self.nodes[0], position)[0]) - before, 10 + 2 * seconds)
         self.assertEqual(self.sql(self.nodes[1], "select sum(balance) from accounts"), [str(100 * ACCOUNTS + 1200)])
+
+    def test_simple_statements_do_not_need_the_root(self):
+        self.start_groups("--set", "phantomdb.election_timeout=4000", "--set", "phantomdb.cluster_timeout=60000")
+        self.sql(
+            self.nodes[0],
+            """create table items (id int primary key, price int) with (place = 'everywhere'); insert into items values (1, 0);
+               create table orders (account int references accounts, n int, primary key (account, n));
+               insert into orders select id, 0 from accounts""",
+        )
+        with Client(self.nodes[0]) as first, Client(self.nodes[1]) as second, Client(self.nodes[2]) as third:
+            clients = first, second, third
+
+            def metric(name, label=""):
+                return int(first(f"select value from phantom.metrics where name = 'phantomdb_cluster_{name}' and labels::text ~ '{label}'")[0])
+
+            with self.subTest("a join by keys, a checked insert and a read of one's own row ask no oracle"):
+                before = metric("oracle_requests_total")
+                for key in range(1, ACCOUNTS + 1):
+                    join = f"select balance, n from accounts, orders where id = {key} and account = id and n = 0"
+                    own_row = f"select n from orders where account = {key} and n = 1"
+                    self.assertEqual(first(f"{join}; begin; insert into orders values ({key}, 1); {own_row}; commit"), ["100|0", "1"])
+                self.assertLess(metric("oracle_requests_total") - before, ACCOUNTS // 2)
+                self.assertEqual(first("begin; insert into orders values (0, 1); rollback"), ["23503"])
+
+            with self.subTest("a write by key gets its row with its lock"):
+                scrape = -metric("group_calls_total") + metric("group_calls_total")
+                before = metric("group_calls_total")
+                for key in range(1, ACCOUNTS + 1):
+                    change = f"update accounts set balance = balance where id = {key}"
+                    self.assertEqual(first(f"begin; {change}; delete from orders where account = {key} and n = 0; commit"), [])
+                # Two of three groups are led by other nodes, and there a transaction makes three calls.
+                self.assertLess(metric("group_calls_total") - before - scrape, 2.7 * ACCOUNTS)
+
+            with self.subTest("a write that finds no row keeps no lock"):
+                for key in range(1001, 1007):
+                    first(f"begin; update accounts set balance = 1 where id = {key}; update accounts set balance = 1 where id = 1 and balance < 0")
+                    others = f"set lock_timeout = '5s'; insert into accounts values ({key}, 100); update accounts set balance = 100 where id = 1"
+                    self.assertEqual(second(others), [])
+                    self.assertEqual(first(f"update accounts set balance = 0 where id = {key} returning balance; rollback"), ["0"])
+
+            with self.subTest("a join by keys in different groups"):
+                for key in range(1, ACCOUNTS):
+                    self.assertEqual(second(f"select b.id from accounts a, accounts b where a.id = {key} and b.id = a.id + 1"), [str(key + 1)])
+
+            with self.subTest("every node sees a write to a table that is everywhere at once"):
+                writes = "update items set price = {} where id = 1", "begin; update items set price = {}; commit"
+                for price in range(1, 61):
+                    self.assertEqual(clients[price % 3](writes[price % 2].format(price)), [])
+                    for client in clients:
+                        client.send("select price from items where id = 1")
+                    self.assertEqual([client.receive() for client in clients], [[str(price)]] * 3)
+
+            with self.subTest("such a write reaches every group, also if it is large"):
+                for write in (writes[0].format(61), "insert into items select generate_series(2, 300000), 0"):
+                    before = metric("commits_total", "two_phase")
+                    self.assertEqual(first(write), [])
+                    self.assertGreater(metric("commits_total", "two_phase"), before)
+
+            with self.subTest("a node reads it while the root group has no leader"):
+                leader = self.leader_of(self.nodes)
+                reader = next(client for client, node in zip(clients, self.nodes, strict=True) if node is not leader)
+                self.assertEqual(reader("set statement_timeout = '2s'; select count(*) from items"), ["300000"])
+                self.eventually(leader, "select count(distinct leader) from phantom.groups where raft_group > 0", ["3"])
+                leader.pause()
+                try:
+                    self.assertEqual(reader("select price from items where id = 1"), ["61"])
+                finally:
+                    leader.process.send_signal(signal.SIGCONT)
 
     def test_a_follower_of_one_group_checks_its_unlocked_reads(self):
         nodes = servers.cluster(stage.PHANTOMD, self.folder, *servers.STEADY, "--set", "phantomdb.on_follower=serve")

@@ -14,7 +14,8 @@ namespace phantomdb::cluster {
 
 namespace {
 
-constexpr std::size_t kept_metadata_versions = 16, most_changed_objects = 4096, most_key_changes = 4096;
+constexpr std::size_t kept_metadata_versions = 1024, kept_maps = 16;
+constexpr std::size_t most_changed_objects = 4096, most_key_changes = 4096;
 constexpr std::size_t history_commit_bytes = 64;  // A commit takes about this much memory beside its batch.
 
 template <class Stretches, class Test>
@@ -159,6 +160,12 @@ void group_history::note_metadata(storage::write_batch const& batch, group_time 
     // No snapshot lies between two commits with the same time.
     if (metadata_.back().time == next.time) metadata_.pop_back();
     metadata_.push_back(std::move(next));
+    // Writes to tables that are placed everywhere make many versions, which share one map.
+    std::size_t maps = 1;
+    auto oldest = std::prev(metadata_.end());
+    for (; oldest != metadata_.begin() && maps < kept_maps; --oldest)
+        maps += oldest->map != std::prev(oldest)->map ? 1 : 0;
+    metadata_.erase(metadata_.begin(), oldest);
     if (metadata_.size() > kept_metadata_versions) metadata_.pop_front();
 }
 

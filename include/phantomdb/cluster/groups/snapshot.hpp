@@ -13,6 +13,7 @@
 #include <phantomdb/cluster/shards/part_cursor.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -57,8 +58,15 @@ public:
 
     /// If the first read is of `table`'s family and stays in one group, it reads that group's newest state and asks no
     /// oracle. Reads throw `statement_restart` if they then need another group, or if the root snapshot lacks DDL.
+    /// `table` is 0 for a statement that only inserts.
     /// `trusted` says for each group which leader need not prove its leadership, and `otherwise` for the rest.
     void read_one_group(std::uint32_t table, std::map<group_id, std::uint64_t> trusted, std::uint64_t otherwise) const;
+    /// Returns the newest row under a lock that keeps it unchanged, or nothing if it must be read without one.
+    using row_locker = std::function<std::optional<storage::stored_value>(std::string_view key)>;
+    /// Makes a snapshot of one group try `locker` for the first key of its table. That binds no group.
+    void lock_first_row(row_locker locker) const { locker_ = std::move(locker); }
+    /// Makes a snapshot of one group run no part of a plan on other nodes.
+    void keep_plans_here() const { keeps_plans_here_ = true; }
     /// Reads keys on this node's replicas as they are, and records them. Scans throw `statement_restart`.
     void read_for_attempt() const;
     /// Reads each group's newest state. It binds `statement` before it reads a key that is not locked.
@@ -129,6 +137,7 @@ private:
 
     // In snapshot.ipp: which map and which groups a read uses.
     bool reads_root_directly(std::string_view key) const;
+    bool find_by_lock(std::string_view key, std::optional<storage::stored_value>& value) const;
     bool find_cached(std::string_view key, std::optional<storage::stored_value>& value) const;
     std::shared_ptr<group_map const> map_for(std::uint32_t object, group_finder const& groups) const;
     void require_definition(std::uint32_t object) const;
@@ -178,12 +187,15 @@ private:
 
     // These are set before the first read.
     mutable read_mode mode_ = read_mode::at_time;
-    mutable bool prefers_root_ = false;
+    mutable bool prefers_root_ = false, keeps_plans_here_ = false;
     mutable std::uint32_t table_ = 0;
     mutable std::map<group_id, std::uint64_t> trusted_;
     mutable std::uint64_t otherwise_trusted_ = 0;
     mutable std::shared_ptr<lock_knowledge> locks_;
     mutable storage::database_snapshot statement_;
+    // Only the statement's thread uses these two.
+    mutable row_locker locker_;
+    mutable bool relies_on_locks_ = false;  // The statement has locked each row that it goes on to change.
 
     mutable std::mutex mutex_;  // It is never held during a wait.
     mutable group_time time_ = 0;

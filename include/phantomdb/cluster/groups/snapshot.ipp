@@ -75,6 +75,7 @@ void group_snapshot::read_one_group(std::uint32_t table, std::map<group_id, std:
                                     std::uint64_t otherwise) const {
     mode_ = read_mode::one_group;
     table_ = table;
+    relies_on_locks_ = table == 0;
     trusted_ = std::move(trusted);
     otherwise_trusted_ = otherwise;
 }
@@ -160,7 +161,7 @@ std::shared_ptr<group_map const> group_snapshot::map_for(std::uint32_t object, g
     // The caller may go on to lock what it reads here, and then asks whether that has changed since its snapshot.
     group_snapshot const* const statement =
         mode_ == read_mode::newest && object >= schema::first_user_id ? of(statement_) : nullptr;
-    if (statement != nullptr && !statement->is_bound()) statement->map();
+    if (statement != nullptr && !statement->relies_on_locks_ && !statement->is_bound()) statement->map();
 
     static auto const without_shards = std::make_shared<group_map const>();
     if (prefers_root_ && stays_in_root_snapshot(object)) return without_shards;
@@ -259,6 +260,17 @@ bool group_snapshot::find_cached(std::string_view key, std::optional<storage::st
            find_in(older_cache_, mutex_);
 }
 
+bool group_snapshot::find_by_lock(std::string_view key, std::optional<storage::stored_value>& value) const {
+    if (!locker_ || storage::object_of(key) != table_) return false;
+    row_locker const locker = std::exchange(locker_, nullptr);
+    value = is_bound() ? std::nullopt : locker(key);
+    if (!value) return false;
+    relies_on_locks_ = true;
+    std::lock_guard const hold(mutex_);
+    cache_.insert_or_assign(std::string(key), value);
+    return true;
+}
+
 bool group_snapshot::is_at_hand(std::string_view key) const {
     std::optional<storage::stored_value> value;
     return mode_ == read_mode::attempt || find_cached(key, value) || node_.map()->group_of(key) == root_group;
@@ -272,6 +284,7 @@ std::optional<storage::stored_value> group_snapshot::get(std::string_view key) c
 
 void group_snapshot::get_many(std::span<std::string_view const> keys,
                               std::span<std::optional<storage::stored_value>> out) const {
+    if (keys.size() == 1 && find_by_lock(keys.front(), out.front())) return;
     std::vector<std::size_t> wanted;
     for (std::size_t i = 0; i < keys.size(); ++i) {
         if (is_scattered(keys[i])) out[i] = scattered_row(keys[i]);

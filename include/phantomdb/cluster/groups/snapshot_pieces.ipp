@@ -99,7 +99,7 @@ double group_snapshot::remote_share(std::uint32_t object) const {
                     interleaves_groups(shards) ? merge_share : 0);
 }
 
-/// A statement that may stay in one group has no join, so it needs neither the oracle nor exact colocation.
+/// A statement that may stay in one group sends no join to a replica, so it needs neither the oracle nor exact colocation.
 /// A snapshot that prefers the root must not be bound to it before the statement has read anything.
 std::shared_ptr<group_map const> group_snapshot::map_of_placements(std::uint32_t object) const {
     if (!reads_one_time() || (prefers_root_ && time() == 0 && node_.map()->rule_of(object) == nullptr))
@@ -108,7 +108,8 @@ std::shared_ptr<group_map const> group_snapshot::map_of_placements(std::uint32_t
 }
 
 object_placement group_snapshot::placement_of(std::uint32_t object) const {
-    if (mode_ != read_mode::at_time && mode_ != read_mode::one_group) return {.stays_here = true};
+    if (mode_ != read_mode::at_time && (mode_ != read_mode::one_group || keeps_plans_here_))
+        return {.stays_here = true};
     auto const known = map_of_placements(object);
     object_rule const* const rule = known->rule_of(object);
     if (rule == nullptr) {

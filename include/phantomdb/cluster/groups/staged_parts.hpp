@@ -37,6 +37,8 @@ public:
     std::optional<group_id> pinned_group(std::string_view key) const;
     /// Notes that the key stays where `map` says. Returns true for the first key of a group.
     bool pin(std::shared_ptr<group_map const> map, std::string_view key);
+    /// Returns whether a staged key is of a table that is marked as placed everywhere.
+    bool has_everywhere_table() const;
     /// Commits one part in each group, all at once.
     void commit_parts(mvcc::local_transaction& owner, std::map<group_id, storage::write_batch> const& parts);
 

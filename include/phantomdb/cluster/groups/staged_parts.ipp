@@ -1,6 +1,7 @@
 /// @file Stages the writes of a large `distributed_transaction` in the groups that own them.
 #pragma once
 
+#include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/part.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
@@ -135,6 +136,10 @@ bool staged_parts::pin(std::shared_ptr<group_map const> map, std::string_view ke
     rules_.try_emplace(storage::object_of(key), copied_rule(*map_, storage::object_of(key)));
     if (group_shard const* const shard = map_->shard_of(key)) shards_.insert({shard->number, shard->generation});
     return groups_.insert(map_->group_of(key)).second;
+}
+
+bool staged_parts::has_everywhere_table() const {
+    return std::ranges::any_of(rules_, [&](auto const& entry) { return is_marked_everywhere(node_, entry.first); });
 }
 
 void staged_parts::commit_parts(mvcc::local_transaction& owner, std::map<group_id, storage::write_batch> const& parts) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/feed_rows.hpp>
+#include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
@@ -395,10 +396,55 @@ void distributed_transaction::take_table_locks(owner_type& owner) {
 // ---- reading ----
 
 void distributed_transaction::read_one_group(owner_type& owner, std::uint32_t table, bool writes) {
+    bool const reads_root_replica = !writes && node_.map()->rule_of(table) == nullptr &&
+                                    owner.snapshot().get(everywhere_key(table)) && has_newest_definitions(owner);
+    if (reads_root_replica) group_snapshot::of(owner.snapshot())->prefer_root_snapshot();
     std::lock_guard const hold(knowledge_->mutex);
     auto trusted = owner.has_writes() && !writes ? knowledge_->epochs : std::map<group_id, std::uint64_t>();
     group_snapshot::of(owner.snapshot())->read_one_group(table, std::move(trusted), writes ? read_point::any_epoch : 0);
     needs_all_definitions_ = true;
+}
+
+void distributed_transaction::lock_with_read(owner_type& owner, mvcc::lock_mode mode) {
+    auto const locker = [this, &owner, mode](std::string_view key) -> std::optional<storage::stored_value> {
+        if (node_.map()->group_of(key) == root_group) return std::nullopt;  // Its locks come without their rows.
+        bool const was_held = holds(owner, key, mode);
+        if (!lock(owner, key, mode, mvcc::lock_wait::skip)) return std::nullopt;
+        {
+            std::lock_guard const hold(knowledge_->mutex);
+            if (auto const row = knowledge_->rows.find(key); row != knowledge_->rows.end() && row->second)
+                return row->second;
+        }
+        // A row that does not exist must stay free for an insert.
+        if (!was_held) release_locks_since(owner, locks(owner) - 1);
+        return std::nullopt;
+    };
+    group_snapshot::of(owner.snapshot())->lock_first_row(locker);
+}
+
+bool distributed_transaction::has_newest_definitions(owner_type const& owner) {
+    constexpr std::chrono::milliseconds patience{200};
+    group_id group = root_group;
+    read_request request;
+    if (std::lock_guard const hold(knowledge_->mutex); owner.has_writes() && !knowledge_->epochs.empty())
+        std::tie(group, request.point.trusted_epoch) = *knowledge_->epochs.begin();
+    if (group == root_group) {
+        // A group that this node leads saves a call. Otherwise, transactions choose different groups.
+        std::vector<group_id> const ready = node_.map()->ready_groups();
+        if (ready.size() == 1) return false;
+        auto const others = std::span(ready).subspan(1);
+        auto const own = std::ranges::find_if(others, [&](group_id id) { return node_.leader_of(id) == node_.self(); });
+        group = own != others.end() ? *own : others[id_ % others.size()];
+    }
+    if (!node_.has_leader(group)) return false;
+    try {
+        std::string const reply = node_.ask(group, group_request_kind::read, codec::pack(request), nullptr, patience);
+        return codec::unpack<read_result>(reply).schema_version ==
+               group_snapshot::of(owner.snapshot())->schema_version();
+    } catch (error const& failure) {
+        if (failure.code != no_leader_answers) throw;
+        return false;
+    }
 }
 
 bool distributed_transaction::confirm_reads(owner_type& owner, bool will_commit) {

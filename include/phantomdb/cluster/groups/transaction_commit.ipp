@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/divided_commit.hpp>
+#include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
@@ -79,6 +80,8 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
     add_lock_notices(owner, batch);
     divided_commit commit;
     commit.changes = metadata_changes::of(batch);
+    commit.changes.defines = commit.changes.defines || writes_everywhere_table(node_, batch) ||
+                             (staged_ != nullptr && staged_->has_everywhere_table());
     commit.is_stamped = is_stamped;
     bool has_locked_map = commit.changes.changes_map || commit.changes.defines;
     if (has_locked_map) lock_metadata(owner, commit, batch);
@@ -291,6 +294,7 @@ bool distributed_transaction::commit_attempt(owner_type& owner, group_id group, 
     commit.add(mvcc::staging::whole_batch(owner.untracked_view().own(), commit.is_stamped));
     if (commit.parts.size() != 1 || !commit.parts.contains(group)) return false;
     divided_commit::part& part = commit.parts.begin()->second;
+    if (group == root_group && writes_everywhere_table(node_, part.batch)) return false;
     commit_order order;
     order.locks = std::move(locks);
     order.locks.claims.merge(part.claims);

@@ -1,6 +1,7 @@
 /// @file Defines the short paths, by which simple READ COMMITTED statements of a cluster save calls between nodes.
 ///
-/// - A statement with one scan reads the newest state of one Raft group, and asks no oracle.
+/// - A statement with one scan, or a join of single colocated rows, reads the newest state of one Raft group, and asks
+///   no oracle.
 /// - An autocommit write by key is an *attempt*: it runs on this node's replica, and sends its locks and reads with its
 ///   commit. That also works with one group.
 ///
@@ -38,6 +39,8 @@ public:
 
 private:
     session_core& session_;
+    compiled_query const& query_;
+    mutable bool is_confirmed_ = false;
 };
 
 /// Takes the table locks of a statement that writes, and checks its runs, with several Raft groups or in an attempt.

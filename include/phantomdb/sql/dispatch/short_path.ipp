@@ -11,22 +11,28 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 #include <string_view>
 
 namespace phantomdb::sql {
 namespace {
 
 /// Returns null for a plan without a scan.
-plan::plan_node const* only_scan(compiled_query const& query) {
+plan::plan_node const* first_scan(compiled_query const& query) {
     auto const nodes = query.plan.view().nodes;
     auto const scan = std::ranges::find(nodes, plan::operator_kind::table_scan, &plan::plan_node::kind);
     return scan != nodes.end() ? &*scan : nullptr;
 }
 
+/// Returns the table of the first scan, or the one in which ON CONFLICT looks for a row. Returns 0 for other inserts.
 schema::object_id scanned_table(compiled_query const& query) {
-    plan::plan_node const* const scan = only_scan(query);
-    return scan != nullptr ? query.tables[query.bound.query.view().relations[scan->relation].table].layout->table->id
-                           : 0;
+    auto const relations = query.bound.query.view().relations;
+    if (plan::plan_node const* const scan = first_scan(query))
+        return query.tables[relations[scan->relation].table].layout->table->id;
+    auto const only_inserts = [](query::relation const& relation) {
+        return relation.kind != query::relation_kind::insert || relation.conflict == query::conflict_action::fail;
+    };
+    return std::ranges::all_of(relations, only_inserts) ? 0 : query.changed_tables.front();
 }
 
 bool calls_function(compiled_query const& query, function_ref<bool(function_signature const&)> test) {
@@ -46,17 +52,68 @@ bool has_other_effects(compiled_query const& query) {
            });
 }
 
+bool has_only_stored_tables(compiled_query const& query) {
+    return !query.tables.empty() && std::ranges::all_of(query.tables, [](exec::table_binding const& table) {
+        return table.layout != nullptr && !table.produce && !table.partitions && !table.layout->table->is_partitioned();
+    });
+}
+
+/// Returns whether the plan joins single rows by their primary keys. It has then read all of them before it has a result.
+bool joins_by_keys(compiled_query const& query) {
+    using enum plan::operator_kind;
+    plan::plan_view const chosen = query.plan.view();
+    std::size_t length = 0, joins = 0;
+    for (query::node next = query.plan.root; next != query::none; next = chosen.nodes[next].left) ++length;
+    for (plan::plan_node const& step : chosen.nodes) {
+        joins += step.kind == lookup_join ? 1 : 0;
+        bool const reads_key =
+            step.kind == table_scan && step.access == plan::access::primary_equal && step.any_of == query::none;
+        if (!reads_key && step.kind != lookup_join && step.kind != project && step.kind != filter) return false;
+    }
+    return joins > 0 && length + joins == chosen.nodes.size() && query.bound.read_only && has_only_stored_tables(query);
+}
+
+/// Returns the mode in which the statement locks the row with a given primary key, whatever its other values are.
+std::optional<mvcc::lock_mode> certain_row_lock(compiled_query const& query) {
+    using enum plan::operator_kind;
+    std::optional<mvcc::lock_mode> mode;
+    for (plan::plan_node const& step : query.plan.view().nodes) {
+        if (step.filter.count != 0) return std::nullopt;
+        if (step.kind == project || (step.kind == table_scan && step.access == plan::access::primary_equal)) continue;
+        if (step.kind != update && step.kind != erase && step.kind != lock_rows) return std::nullopt;
+        query::lock_strength const strength = query.bound.query.view().relations[step.relation].lock;
+        if (step.kind == lock_rows && strength < query::lock_strength::no_key_update) return std::nullopt;
+        bool const keeps_key =
+            step.kind == update || (step.kind == lock_rows && strength != query::lock_strength::update);
+        mode = keeps_key ? mvcc::lock_mode::no_key_update : mvcc::lock_mode::update;
+    }
+    return mode;
+}
+
+/// Returns whether all tables of a join are colocated, so that its rows may be in one group.
+bool has_one_family(cluster::group_map const& map, compiled_query const& query) {
+    auto const family_of = [&](exec::table_binding const& table) {
+        cluster::object_rule const* const rule = map.rule_of(table.layout->table->id);
+        return rule != nullptr ? rule->family : 0;
+    };
+    return std::ranges::all_of(query.tables,
+                               [&](auto const& table) { return family_of(table) == family_of(query.tables.front()); });
+}
+
+/// A statement whose short path keeps failing skips it for more and more runs.
+void note_failed_path(compiled_query const& query) {
+    constexpr std::uint8_t most_failures = 8;
+    query.failed_attempts = std::min<std::uint8_t>(query.failed_attempts + 1, most_failures);
+    query.skipped_attempts = static_cast<std::uint16_t>((1U << query.failed_attempts) - 2);
+}
+
 /// Returns whether the plan is one chain of operators over at most one scan, which runs once.
 bool has_one_scan(compiled_query const& query) {
     plan::plan_view const chosen = query.plan.view();
     std::size_t length = 0;
     for (query::node next = query.plan.root; next != query::none; next = chosen.nodes[next].left) ++length;
-    auto const is_stored = [](exec::table_binding const& table) {
-        return table.layout != nullptr && !table.produce && !table.partitions && !table.layout->table->is_partitioned();
-    };
-    if (length != chosen.nodes.size() || query.tables.empty() || !std::ranges::all_of(query.tables, is_stored))
-        return false;
-    plan::plan_node const* const scan = only_scan(query);
+    if (length != chosen.nodes.size() || !has_only_stored_tables(query)) return false;
+    plan::plan_node const* const scan = first_scan(query);
     return scan == nullptr ? !query.changed_tables.empty()
                            : scan->any_of == query::none && scan->access <= plan::access::index_range;
 }
@@ -65,7 +122,7 @@ bool has_one_scan(compiled_query const& query) {
 bool writes_by_key(compiled_query const& query) {
     constexpr std::size_t most_rows = 4;
     if (query.changed_tables.size() != 1) return false;
-    plan::plan_node const* const scan = only_scan(query);
+    plan::plan_node const* const scan = first_scan(query);
     if (scan != nullptr && scan->access != plan::access::primary_equal && scan->access != plan::access::index_equal)
         return false;
     query::query_view const view = query.bound.query.view();
@@ -116,6 +173,7 @@ short_path limit_short_path(compiled_query const& query, short_path most) {
         short_path best = short_path::ordinary;
         if (!has_other_effects(query) && has_one_scan(query))
             best = writes_by_key(query) ? short_path::attempt : short_path::one_group;
+        else if (joins_by_keys(query) && !has_other_effects(query)) best = short_path::one_group;
         query.short_path = static_cast<std::uint8_t>(best) + 1;
     }
     return std::min(most, static_cast<short_path>(query.short_path - 1));
@@ -135,6 +193,13 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
     if (query.uses <= first_runs &&
         calls_function(query, [](auto const& function) { return function.name == "nextval"; }))
         return short_path::ordinary;
+
+    if (has_groups && query.bound.read_only && joins_by_keys(query)) {
+        if (!has_one_family(*session.shared.replicated->groups().map(), query)) return short_path::ordinary;
+        if (query.skipped_attempts == 0) return short_path::one_group;
+        --query.skipped_attempts;
+        return short_path::ordinary;
+    }
 
     bool const is_alone =
         !session.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
@@ -156,21 +221,30 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
 
 // ---- reads ----
 
-short_read::short_read(session_core& session, compiled_query const& query) : session_(session) {
+short_read::short_read(session_core& session, compiled_query const& query) : session_(session), query_(query) {
     exec::sql_transaction& transaction = *session.transaction();
     cluster::distributed_transaction::of(transaction)->read_one_group(transaction, scanned_table(query), false);
+    if (joins_by_keys(query)) cluster::group_snapshot::of(transaction.snapshot())->keep_plans_here();
 }
 
 // NOLINTNEXTLINE(bugprone-exception-escape): Without memory for a snapshot, the session cannot go on.
 short_read::~short_read() {
     env::memory_gauge::exemption const small;
+    if (!is_confirmed_) note_failed_path(query_);
+    else if (query_.failed_attempts > 0) --query_.failed_attempts;
     cluster::distributed_transaction::of(*session_.transaction())->end_statement();
     session_.transaction()->refresh_snapshot();
 }
 
 bool short_read::has_current_catalog() const {
-    cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(session_.transaction()->snapshot());
-    return (snapshot.is_bound() && snapshot.time() == 0) || snapshot.fix_time();
+    exec::sql_transaction& transaction = *session_.transaction();
+    cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(transaction.snapshot());
+    // A statement that has found its rows among the transaction's own writes has reached no group.
+    bool const is_current =
+        snapshot.is_bound() ? snapshot.time() == 0
+                            : cluster::distributed_transaction::of(transaction)->has_newest_definitions(transaction);
+    is_confirmed_ = is_current || snapshot.fix_time();
+    return is_confirmed_;
 }
 
 // ---- writes ----
@@ -220,6 +294,7 @@ bool group_write::lock_tables(compiled_query const& query) {
     }
     if (path_ == short_path::ordinary) return session_.catch_up_with_definitions(query.bound.tables);
     groups()->read_one_group(transaction, scanned_table(query), true);
+    if (auto const mode = certain_row_lock(query)) groups()->lock_with_read(transaction, *mode);
     return false;
 }
 
@@ -256,10 +331,8 @@ bool group_write::is_outdated(error const& failure) {
 }
 
 void group_write::restart(compiled_query const& query) {
-    constexpr std::uint8_t most_failures = 8;
     if (path_ == short_path::attempt) {
-        query.failed_attempts = std::min<std::uint8_t>(query.failed_attempts + 1, most_failures);
-        query.skipped_attempts = static_cast<std::uint16_t>((1U << query.failed_attempts) - 2);
+        note_failed_path(query);
         // The attempt was the transaction's first statement, and may not have sent the locks of its tables.
         transaction_context::savepoint without_tables;
         without_tables.locks = session_.transaction()->locks();

@@ -1,6 +1,7 @@
 /// @file Runs the thread of the `rebalancer`.
 #pragma once
 
+#include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/group_plan.hpp>
 #include <phantomdb/cluster/groups/mover.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -45,6 +46,7 @@ public:
         bool const is_draining = node_.is_active() && feeds_.round();
         storage::lsn_type const position = node_.root().history().position();  // It comes before the catalog.
         follow_catalog();
+        mark_everywhere_tables();
         if (clock::now() >= period_end_) end_period();
         has_news_ |= expire(blocked_until_, picture_.blocked_families);
         if (!std::exchange(has_news_, false)) return is_draining;
@@ -122,6 +124,22 @@ private:
         picture_.map = map;
         catalog_version_ = catalog->version();
         has_news_ = true;
+    }
+
+    void mark_everywhere_tables() {
+        auto const catalog = shared_.catalog.settled();
+        if (catalog->version() == marked_version_ || picture_.map->ready_groups().size() == 1) return;
+        if (clock::now() < next_marking_) return;
+        std::set<std::uint32_t> tables;
+        for (auto const& [id, table] : catalog->tables()) {
+            if (table->place == schema::table_place::everywhere) tables.insert(id);
+        }
+        try {
+            if (cluster::mark_everywhere_tables(node_, std::move(tables))) marked_version_ = catalog->version();
+        } catch (error const& failure) {  // The groups that have a leader are balanced meanwhile.
+            next_marking_ = clock::now() + period_;
+            if (!cluster::is_passing_failure(failure)) throw;
+        }
     }
 
     void end_period() {
@@ -209,10 +227,11 @@ private:
     feed_keeper feeds_;
 
     cluster::rebalance_picture picture_;
-    std::uint64_t catalog_version_ = 0;
+    std::uint64_t catalog_version_ = 0, marked_version_ = 0;
     bool has_news_ = true;  // The last plan was made for another picture.
     bool needs_recovery_ = node_.is_active();
     clock::time_point period_end_, next_recovery_, next_conversion_, next_progress_, unmarked_at_ = clock::now();
+    clock::time_point period_end_, next_recovery_, next_marking_, next_progress_, unmarked_at_ = clock::now();
     std::map<std::uint64_t, clock::time_point> moved_until_;
     std::map<std::uint32_t, clock::time_point> blocked_until_, unmeasured_until_;
     std::map<std::uint32_t, int> failures_;
