@@ -34,7 +34,8 @@ call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& s
       participant_(*this, shard, groups_.root()),
       shards_(*this, shard, new_process_number(), std::move(questions)) {
     groups_.send_requests_by(shards_.serve_groups(
-        [this](std::string_view request, mvcc::interrupt const& cancel) { return groups_.answer(request, cancel); }));
+        [this](std::string_view request, mvcc::interrupt const& cancel) { return groups_.answer(request, cancel); },
+        [this](std::string_view request) { return groups_.answer_at_once(request); }));
     ticker_ = std::thread([this] { keep_time(); });
 }
 

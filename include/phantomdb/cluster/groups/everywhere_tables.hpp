@@ -15,7 +15,7 @@
 namespace phantomdb::cluster {
 
 inline std::string everywhere_key(std::uint32_t table) {
-    return group_key(group_key_kind{'y'}) + storage::object_prefix(table);
+    return group_key(group_key_kind::everywhere) + storage::object_prefix(table);
 }
 
 /// Returns whether the newest state of this node's root replica has a mark for `object`.

@@ -28,7 +28,7 @@ bool writes_everywhere_table(group_node const& node, storage::write_batch const&
 bool mark_everywhere_tables(group_node& node, std::set<std::uint32_t> tables) {
     std::vector<std::string> obsolete;
     {
-        std::string const prefix = group_key(group_key_kind{'y'});
+        std::string const prefix = group_key(group_key_kind::everywhere);
         storage::database_snapshot const stored = node.root().shard().stored();
         auto cursor = stored.cursor(prefix, codec::prefix_end(prefix));
         for (cursor.seek(prefix); cursor.valid() && cursor.key().starts_with(prefix); cursor.next()) {

@@ -8,6 +8,7 @@
 ///     18 · 'm' · 'o' · u32 object             →  `object_rule`
 ///     18 · 'm' · 's' · u64 shard              →  `group_shard`
 ///     18 · 'n' · 'g' or 's'                   →  the last number that was given to a group, or to a shard
+///     18 · 'y' · u32 table                    →  nothing: writers of this table raise the schema version
 ///
 /// In every group:
 ///
@@ -23,7 +24,7 @@
 ///     18 · 'g'                                   no group is added or removed while it is shared
 ///     18 · 'u' · u32 object                      the object is not placed while it is shared
 ///
-/// Numbers are big-endian.
+/// Numbers are big-endian. Backups use 18 · 'a' and 18 · 's' (single_store.hpp), and a restore uses 18 · 'h'.
 #pragma once
 
 #include <phantomdb/cluster/groups/group_id.hpp>
@@ -58,7 +59,8 @@ enum class group_key_kind : char {
     time = 't',
     unplaced = 'u',
     schema_version = 'v',
-    ownership = 'w'
+    ownership = 'w',
+    everywhere = 'y'
 };
 
 inline std::string group_key(group_key_kind kind) {

@@ -85,6 +85,10 @@ public:
     /// Serves the bytes of a `group_request`. Unlike the others, it waits, so the host calls it on a task.
     std::string answer(std::string_view request, mvcc::interrupt const& cancel);
 
+    /// Serves a read of a few keys that needs no barrier, no outcome and no disk, which costs less than waking a task.
+    /// Returns nothing for other requests. If it throws, `answer` must serve the request too.
+    std::optional<std::string> answer_at_once(std::string_view request);
+
     // ---- group_router ----
 
     storage::database_snapshot route(storage::database_snapshot const& root) override;

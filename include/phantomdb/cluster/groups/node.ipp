@@ -15,6 +15,7 @@
 #include <phantomdb/cluster/groups/two_phase.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/codec/hash64.hpp>
+#include <phantomdb/storage/file_reads.hpp>
 
 #include <utility>
 
@@ -222,6 +223,38 @@ std::string group_node::answer(std::string_view request, mvcc::interrupt const& 
     reply.body = serve_here(asked.group, asked.kind, asked.body, &cancel);
     reply.time = time_->now();
     return codec::pack(reply);
+}
+
+std::optional<std::string> group_node::answer_at_once(std::string_view request) {
+    constexpr std::size_t most_request_bytes = 512, most_keys = 4;
+    if (request.size() > most_request_bytes) return std::nullopt;
+    auto const asked = codec::unpack<group_request>(request);
+    auto const local = asked.kind == group_request_kind::read ? replica(asked.group) : nullptr;
+    if (local == nullptr || !local->has_history()) return std::nullopt;
+    auto const read = codec::unpack<read_request>(asked.body);
+    std::uint64_t const epoch = local->shard().epoch();
+    bool const is_trusted = read.point.trusted_epoch == epoch || read.point.trusted_epoch == read_point::any_epoch;
+    if (epoch == 0 || !is_trusted || read.point.time != newest_time || read.point.barrier || read.range ||
+        !read.first_ranges.empty() || read.keys.size() > most_keys)
+        return std::nullopt;
+
+    time_->raise(asked.time);
+    group_moment moment = local->history().newest();
+    storage::lsn_type const position = moment.position;
+    mvcc::interrupt instead_of_waiting;
+    instead_of_waiting.raise(mvcc::interrupt_reason::user_request);
+    storage::memory_only const no_disk;
+    try {
+        group_reply reply;
+        reply.body =
+            codec::pack(local->read({std::move(moment), newest_time, position, epoch}, read, &instead_of_waiting));
+        reply.time = time_->now();
+        return codec::pack(reply);
+    } catch (storage::not_in_memory const&) {
+        return std::nullopt;
+    } catch (not_served_here const&) {
+        return std::nullopt;
+    }
 }
 
 std::optional<std::string> group_node::serve_here(group_id group, group_request_kind kind, std::string_view body,

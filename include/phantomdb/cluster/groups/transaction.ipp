@@ -4,6 +4,8 @@
 #include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/everywhere_tables.hpp>
+#include <phantomdb/cluster/groups/everywhere_tables.hpp>
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>

@@ -51,9 +51,12 @@ public:
         else server_.receive(from, m);
     }
     /// Sets what answers the requests between Raft groups, before the first message arrives. The result sends them.
+    /// `at_once` is tried first, as `request_service::answer_at_once` is.
     std::shared_ptr<shard_caller> serve_groups(
-        std::function<std::string(std::string_view, mvcc::interrupt const&)> answer) {
+        std::function<std::string(std::string_view, mvcc::interrupt const&)> answer,
+        std::function<std::optional<std::string>(std::string_view)> at_once = {}) {
         groups_ = std::move(answer);
+        groups_at_once_ = std::move(at_once);
         return caller_;
     }
     /// Everything up to `index` is applied.
@@ -105,6 +108,7 @@ private:
         return legacy_rows_.answer(request, answer_question);
     }
     std::optional<std::string> answer_at_once(shard_request const& request) const override {
+        if (request.kind == request_kind::group && groups_at_once_) return groups_at_once_(request.question);
         return legacy_rows_.answer_at_once(request);
     }
 
@@ -112,6 +116,7 @@ private:
     local_shards<store_type>& local_;
     shard_services<store_type> const services_;
     std::function<std::string(std::string_view, mvcc::interrupt const&)> groups_;
+    std::function<std::optional<std::string>(std::string_view)> groups_at_once_;
     std::shared_ptr<shard_caller> const caller_;
     shard_server server_;
     legacy_row_service<store_type> legacy_rows_;
