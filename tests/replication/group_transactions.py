@@ -189,6 +189,19 @@ class Groups(stage.Stage):
                     self.assertEqual(second(others), [])
                     self.assertEqual(first(f"update accounts set balance = 0 where id = {key} returning balance; rollback"), ["0"])
 
+            with self.subTest("an update of a unique key waits without a weaker lock"):
+                second("begin; insert into orders values (2, 7)")
+                first.send("update accounts set owner = 'new' where id = 2 returning owner")
+                time.sleep(0.3)
+                self.assertEqual(second("update accounts set balance = 100 where id = 2; commit"), [])
+                self.assertEqual(first.receive(), ["new"])
+
+            with self.subTest("a foreign key sees a parent that another node has just added to the root group"):
+                first("create table kinds (id int primary key) with (place = 'everywhere'); create table events (kind int references kinds)")
+                for kind in range(30):
+                    self.assertEqual(clients[kind % 3](f"insert into kinds values ({kind})"), [])
+                    self.assertEqual(clients[(kind + 1) % 3](f"begin; insert into events values ({kind}); commit"), [])
+
             with self.subTest("a join by keys in different groups"):
                 for key in range(1, ACCOUNTS):
                     self.assertEqual(second(f"select b.id from accounts a, accounts b where a.id = {key} and b.id = a.id + 1"), [str(key + 1)])

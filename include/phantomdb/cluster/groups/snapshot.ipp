@@ -243,7 +243,9 @@ std::pair<group_id, storage::lsn_type> group_snapshot::position_of(std::string_v
     auto const map =
         map_for(storage::object_of(key), [&](group_map const& known) { return std::set{known.group_of(key)}; });
     group_id const group = map->group_of(key);
-    if (find_binding(group) == nullptr) get(key);
+    // A cached row may have come with its lock, which binds no group.
+    std::optional<storage::stored_value> value;
+    if (find_binding(group) == nullptr) fetch_keys({&key, 1}, {0}, {&value, 1});
     return {group, find_binding(group)->position};
 }
 

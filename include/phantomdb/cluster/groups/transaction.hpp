@@ -66,7 +66,7 @@ public:
     /// See `group_snapshot::read_one_group`. Until `end_statement`, locks too throw `statement_restart` after any DDL.
     void read_one_group(owner_type& owner, std::uint32_t table, bool writes);
     /// After `read_one_group`: the statement will lock the one row that it reads, so that read takes the lock if it is
-    /// free. It makes no call if the transaction has the lock already.
+    /// free.
     void lock_with_read(owner_type& owner, mvcc::lock_mode mode);
     /// Returns true if the leader of a group other than the root confirms the schema version of the snapshot.
     bool has_newest_definitions(owner_type const& owner);

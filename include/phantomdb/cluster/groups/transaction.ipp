@@ -405,12 +405,13 @@ void distributed_transaction::read_one_group(owner_type& owner, std::uint32_t ta
     auto trusted = owner.has_writes() && !writes ? knowledge_->epochs : std::map<group_id, std::uint64_t>();
     group_snapshot::of(owner.snapshot())->read_one_group(table, std::move(trusted), writes ? read_point::any_epoch : 0);
     needs_all_definitions_ = true;
+    knowledge_->is_root_current = false;  // No time from the oracle makes the root replica catch up.
 }
 
 void distributed_transaction::lock_with_read(owner_type& owner, mvcc::lock_mode mode) {
     auto const locker = [this, &owner, mode](std::string_view key) -> std::optional<storage::stored_value> {
-        if (node_.map()->group_of(key) == root_group) return std::nullopt;  // Its locks come without their rows.
-        bool const was_held = holds(owner, key, mode);
+        // The root group's locks come without their rows. Without any call, the statement could miss DDL.
+        if (node_.map()->group_of(key) == root_group || holds(owner, key, mode)) return std::nullopt;
         if (!lock(owner, key, mode, mvcc::lock_wait::skip)) return std::nullopt;
         {
             std::lock_guard const hold(knowledge_->mutex);
@@ -418,7 +419,7 @@ void distributed_transaction::lock_with_read(owner_type& owner, mvcc::lock_mode 
                 return row->second;
         }
         // A row that does not exist must stay free for an insert.
-        if (!was_held) release_locks_since(owner, locks(owner) - 1);
+        release_locks_since(owner, locks(owner) - 1);
         return std::nullopt;
     };
     group_snapshot::of(owner.snapshot())->lock_first_row(locker);
@@ -438,7 +439,8 @@ bool distributed_transaction::has_newest_definitions(owner_type const& owner) {
         auto const own = std::ranges::find_if(others, [&](group_id id) { return node_.leader_of(id) == node_.self(); });
         group = own != others.end() ? *own : others[id_ % others.size()];
     }
-    if (!node_.has_leader(group)) return false;
+    // A group that is cut off from the root group may have been removed as lost.
+    if (!node_.has_leader(group) || !node_.has_leader(root_group)) return false;
     try {
         std::string const reply = node_.ask(group, group_request_kind::read, codec::pack(request), nullptr, patience);
         return codec::unpack<read_result>(reply).schema_version ==

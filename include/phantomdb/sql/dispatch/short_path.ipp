@@ -73,6 +73,19 @@ bool joins_by_keys(compiled_query const& query) {
     return joins > 0 && length + joins == chosen.nodes.size() && query.bound.read_only && has_only_stored_tables(query);
 }
 
+/// Such an update needs the strongest row lock. Taking a weaker one first could cause a deadlock.
+bool may_change_unique_key(compiled_query const& query, query::relation const& update) {
+    schema::table_descriptor const& table = *query.tables[static_cast<std::size_t>(update.table)].layout->table;
+    auto const assigned = query.bound.query.view().list(update.assigned);
+    auto const may_change = [&](schema::index_key const& key) {
+        return key.column < 0 || std::ranges::count(assigned, key.column) > 0 ||
+               table.columns[static_cast<std::size_t>(key.column)].generated == schema::generation::always_stored;
+    };
+    return std::ranges::any_of(table.indexes, [&](schema::index_descriptor const& index) {
+        return index.unique && std::ranges::any_of(index.keys, may_change);
+    });
+}
+
 /// Returns the mode in which the statement locks the row with a given primary key, whatever its other values are.
 std::optional<mvcc::lock_mode> certain_row_lock(compiled_query const& query) {
     using enum plan::operator_kind;
@@ -81,7 +94,9 @@ std::optional<mvcc::lock_mode> certain_row_lock(compiled_query const& query) {
         if (step.filter.count != 0) return std::nullopt;
         if (step.kind == project || (step.kind == table_scan && step.access == plan::access::primary_equal)) continue;
         if (step.kind != update && step.kind != erase && step.kind != lock_rows) return std::nullopt;
-        query::lock_strength const strength = query.bound.query.view().relations[step.relation].lock;
+        query::relation const& relation = query.bound.query.view().relations[step.relation];
+        if (step.kind == update && may_change_unique_key(query, relation)) return std::nullopt;
+        query::lock_strength const strength = relation.lock;
         if (step.kind == lock_rows && strength < query::lock_strength::no_key_update) return std::nullopt;
         bool const keeps_key =
             step.kind == update || (step.kind == lock_rows && strength != query::lock_strength::update);
@@ -90,14 +105,13 @@ std::optional<mvcc::lock_mode> certain_row_lock(compiled_query const& query) {
     return mode;
 }
 
-/// Returns whether all tables of a join are colocated, so that its rows may be in one group.
+/// Returns whether all tables of a join are placed and colocated, so that its rows may be in one group.
 bool has_one_family(cluster::group_map const& map, compiled_query const& query) {
-    auto const family_of = [&](exec::table_binding const& table) {
-        cluster::object_rule const* const rule = map.rule_of(table.layout->table->id);
-        return rule != nullptr ? rule->family : 0;
-    };
-    return std::ranges::all_of(query.tables,
-                               [&](auto const& table) { return family_of(table) == family_of(query.tables.front()); });
+    cluster::object_rule const* const first = map.rule_of(query.tables.front().layout->table->id);
+    return first != nullptr && std::ranges::all_of(query.tables, [&](exec::table_binding const& table) {
+               cluster::object_rule const* const rule = map.rule_of(table.layout->table->id);
+               return rule != nullptr && rule->family == first->family;
+           });
 }
 
 /// A statement whose short path keeps failing skips it for more and more runs.
