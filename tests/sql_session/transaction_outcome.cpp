@@ -31,6 +31,7 @@ TEST_CASE("a transaction's status says what became of it") {
     one.run("savepoint a");
     std::string const again = one.run("select phantom.transaction_id()").value();
     one.run("rollback to a");
+    CHECK(status(again) == "in progress");
     CHECK(one.run("select phantom.transaction_id()").value() == again);
     one.run("insert into t values (2)");
     one.run("commit");

@@ -22,6 +22,8 @@ inline constexpr std::int64_t outcome_lifetime = 24LL * 3600 * 1'000'000;
 
 /// Makes an id for a transaction that can write, and locks it.
 std::string new_outcome_id(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now);
+/// Takes the lock that shows the transaction as in progress. A rollback to a savepoint may have released it.
+void lock_outcome(exec::sql_transaction& transaction, std::string_view id);
 /// Writes the record: the last thing before the transaction commits.
 void write_outcome(exec::sql_transaction& transaction, std::string_view id);
 /// 22P02 for what is no id.

@@ -55,7 +55,8 @@ void erase_old(mvcc::local_shard& shard, exec::sql_transaction& transaction, std
     std::uint64_t const known = known_since(shard.view());
     auto const wanted = static_cast<std::uint64_t>(now - outcome_lifetime);
     std::string const horizon = outcome_key({});
-    if (wanted > known + step && transaction.lock(horizon, mvcc::lock_mode::update, mvcc::lock_wait::skip))
+    if (wanted > known + step && transaction.lock(horizon, mvcc::lock_mode::update, mvcc::lock_wait::skip) &&
+        wanted > known_since(transaction.latest_view()))  // The loss of a Raft group may have just raised it.
         transaction.put(horizon, digits_of(wanted));
     if (transaction.groups() != nullptr) return;  // See outcome_expiry.hpp.
     std::string const to = outcome_key(digits_of(known));
@@ -112,9 +113,11 @@ void give_up_outcomes(exec::sql_transaction& transaction, std::int64_t now) {
     transaction.put(outcome_key({}), digits_of(std::max(time, known_since(transaction.latest_view()))));
 }
 
+void lock_outcome(exec::sql_transaction& transaction, std::string_view id) { transaction.lock(outcome_key(id)); }
+
 std::string new_outcome_id(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now) {
     std::string id = digits_of(static_cast<std::uint64_t>(now)) + digits_of(chance());
-    transaction.lock(outcome_key(id));
+    lock_outcome(transaction, id);
     erase_old(shard, transaction, now);
     return id;
 }

@@ -4,6 +4,7 @@
 #include <phantomdb/instance/cluster_node.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/instance/setting_groups.hpp>
+#include <phantomdb/instance/system/outcome_records.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
@@ -372,6 +373,7 @@ void session_core::restore_modes(savepoint const& of) {
 void session_core::rollback_to(savepoint const& where) {
     undo_to(where);
     context_->release_locks_since(where);
+    if (!transaction_mark.empty()) lock_outcome(*transaction(), transaction_mark);
 }
 
 void session_core::undo_to(savepoint const& where) {
