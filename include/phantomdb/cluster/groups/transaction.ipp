@@ -2,8 +2,6 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/deadlocks.hpp>
-#include <phantomdb/cluster/groups/feed_rows.hpp>
-#include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>

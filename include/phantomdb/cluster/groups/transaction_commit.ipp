@@ -107,6 +107,13 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
             node_.root().catch_up();
             continue;
         }
+        if (commit.erases_feeds_everywhere) {
+            // Removing one lost group must not need another one.
+            storage::database_snapshot const root = node_.root().shard().stored();
+            std::erase_if(commit.parts, [&](auto const& part) {
+                return part.second.claims.empty() && was_removed(root, part.first);
+            });
+        }
         // A group that becomes ready gets the version that the others have.
         std::vector<group_id> const were_ready = commit.before->ready_groups();
         std::string const version = big_endian(metadata.schema_version + (commit.changes.defines ? 1 : 0));

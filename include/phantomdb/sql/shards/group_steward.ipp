@@ -234,7 +234,7 @@ void group_steward::commit(cluster::group_records const& before, cluster::group_
         // A group that is undecided about the last DDL commit might have to ask the one that is removed.
         auto* const all = cluster::distributed_transaction::of(transaction);
         for (cluster::group_id const group : are_ready) {
-            if (were_ready.contains(group))
+            if (were_ready.contains(group) && !cluster::was_removed(shared_.shard->stored(), group))
                 all->lock_in(transaction, group, {version_key, mvcc::lock_mode::update}, mvcc::lock_wait::block);
         }
     }

@@ -42,8 +42,8 @@ public:
         // A cluster that never had groups, and cannot gain by them, measures nothing.
         if (!follow_cluster(root) && !node_.is_active()) return false;
         if (node_.is_active()) recover();
-        finish_conversion();
         bool const is_draining = node_.is_active() && feeds_.round();
+        finish_conversion();
         storage::lsn_type const position = node_.root().history().position();  // It comes before the catalog.
         follow_catalog();
         mark_everywhere_tables();
@@ -106,13 +106,6 @@ private:
         return picture_.groups_goal == 0U && picture_.nodes > picture_.copies;
     }
 
-    void finish_conversion() {
-        if (clock::now() < next_conversion_) return;
-        next_conversion_ = clock::now() + period_;  // After a failure, the next rounds balance the groups.
-        if (drop_legacy_shards(shared_)) log("the shards of the earlier release are converted");
-        next_conversion_ = {};
-    }
-
     void follow_catalog() {
         auto const catalog = shared_.catalog.settled();
         auto const map = node_.map();
@@ -124,6 +117,13 @@ private:
         picture_.map = map;
         catalog_version_ = catalog->version();
         has_news_ = true;
+    }
+
+    void finish_conversion() {
+        if (clock::now() < next_conversion_) return;
+        next_conversion_ = clock::now() + period_;  // After a failure, the next rounds balance the groups.
+        if (drop_legacy_shards(shared_)) log("the shards of the earlier release are converted");
+        next_conversion_ = {};
     }
 
     void mark_everywhere_tables() {
@@ -230,8 +230,8 @@ private:
     std::uint64_t catalog_version_ = 0, marked_version_ = 0;
     bool has_news_ = true;  // The last plan was made for another picture.
     bool needs_recovery_ = node_.is_active();
-    clock::time_point period_end_, next_recovery_, next_conversion_, next_progress_, unmarked_at_ = clock::now();
-    clock::time_point period_end_, next_recovery_, next_marking_, next_progress_, unmarked_at_ = clock::now();
+    clock::time_point period_end_, next_recovery_, next_conversion_, next_marking_, next_progress_,
+        unmarked_at_ = clock::now();
     std::map<std::uint64_t, clock::time_point> moved_until_;
     std::map<std::uint32_t, clock::time_point> blocked_until_, unmeasured_until_;
     std::map<std::uint32_t, int> failures_;
