@@ -136,6 +136,8 @@ class GroupQueries(Stage):
                 self.assertGreater(len(wanted), 150, wanted)
                 self.assertNotIn("Seq Scan", "".join(self.clients[0](f"explain {query if query in spread.LOOKUPS else listed}")))
                 self.assertIn(self.count_calls(partial(self.clients[0], query), wanted), range(1, 60))
+        validation = "begin; alter table lines add foreign key (order_id) references orders; rollback"
+        self.assertIn(self.count_calls(partial(self.clients[0], validation), []), range(1, 200))
         everything = "; ".join(spread.LOOKUPS)
         changes = "delete from lines where order_id % 18 = 0; update orders set buyer = buyer + 1, note = '' where id % 9 = 0"
         script = f"begin; {changes}; {everything}; rollback"

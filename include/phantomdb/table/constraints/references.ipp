@@ -46,7 +46,9 @@ bool table_writer::has_target(schema::table_layout const& layout, schema::foreig
     if (!target.possible) return false;
     if (seen_targets_.contains(target.bytes) && !has_nested_statements()) return true;
     if (target.is_row) {
-        if (!is_there(target.bytes)) return false;  // without a lock that keeps others waiting
+        // With Raft groups, a rehearsal gets the parents together with their locks.
+        bool const reads_by_lock = with_.checks.is_rehearsal && with_.transaction.groups() != nullptr;
+        if (!reads_by_lock && !is_there(target.bytes)) return false;  // without a lock that keeps others waiting
         if (!with_.transaction.lock(target.bytes, mvcc::lock_mode::key_share, wait)) return false;
         if (!is_there(target.bytes)) return false;
     } else {
