@@ -127,7 +127,7 @@ class GroupFeatures(stage.Stage):
             self.eventually(leader, "select backlog < 256 from phantom.search_indexes", ["t"])
             self.assertEqual(self.sql(one, f"select count(*) from docs where tags @> '{{0}}'; {CHECK}"), ["71"])
 
-        with self.subTest("a wait is shown on the leader of its group"):
+        with self.subTest("a wait is shown on the node of its sessions"):
             waits = []
             for node in self.nodes:
                 with Client(node) as holder, Client(node) as waiter:
@@ -138,7 +138,7 @@ class GroupFeatures(stage.Stage):
                     waits += self.sql(node, f"select pg_blocking_pids(pid) = '{{{pid}}}' from pg_stat_activity where wait_event = 'tuple'")
                     holder("rollback")
                     self.assertEqual(waiter.receive(), [])
-            self.assertEqual(waits, ["t"])
+            self.assertEqual(waits, ["t"] * 3)
 
     def test_prepared_transactions(self) -> None:
         leader, one, other = self.by_role()
