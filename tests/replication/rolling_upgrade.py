@@ -7,7 +7,6 @@ It is not part of the suite, which has no earlier release. legacy_shards.py is t
 """
 
 import pathlib
-import shutil
 import sys
 import time
 
@@ -108,11 +107,11 @@ class Upgrade(Rebalancing):
 
         with self.subTest("a Raft snapshot no longer waits for a node that is down"):
             kill(self.nodes[5])
-            kill(self.nodes[4])
-            shutil.rmtree(self.nodes[4].folder / "data")
-            self.nodes[4].launch()
-            self.nodes[4].wait_until_ready(60)
-            self.assertEqual(self.sql(self.nodes[4], "table countries"), ["fr"])
+            member = self.sql(self.nodes[1], "select address from phantom.cluster where node = 1")[0]
+            joining = "--join", member, "--cluster-listen", f"127.0.0.1:{servers.free_port()}", "--http", ""
+            added = servers.Phantomd(PHANTOMD, self.folder / "node6", "--node-id", "6", *joining, *self.options)
+            added.wait_until_ready(60)
+            self.assertEqual(self.sql(added, "table countries"), ["fr"])
 
     def test_no_request_fails_during_the_conversion(self) -> None:
         self.found_earlier(4, 2)
