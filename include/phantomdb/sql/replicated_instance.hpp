@@ -177,8 +177,8 @@ public:
 
     bool has_shards() const override { return !calls_.shards().legacy().map()->empty(); }
     bool would_replace_last_copy(cluster::node_id joiner) const override {
-        auto const is_earlier = [&](cluster::node_id node) {
-            return node != joiner && cluster::number_of(node) == cluster::number_of(joiner);
+        auto const is_earlier = [&](cluster::node_id member) {
+            return member != joiner && cluster::number_of(member) == cluster::number_of(joiner);
         };
         // The record has the voters that a group should have. Only a leader on another node shows that it can do without
         // this one, and not even that while a single replica moves, because the old and the new one may both vote.

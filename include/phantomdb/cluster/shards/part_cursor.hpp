@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/shards/messages.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
+#include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>

@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/placed_rows.hpp>
 #include <phantomdb/cluster/shards/legacy/count_cache.hpp>
 #include <phantomdb/cluster/shards/legacy/row_cache.hpp>
+#include <phantomdb/cluster/shards/legacy/shard_map.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/cluster/shards/shard_caller.hpp>
 

@@ -32,16 +32,16 @@ inline void require_spare_legacy_replicas(session_core& session, raft::node_id n
     cluster::legacy_map_editor const editor(*session.transaction());
     cluster::group_picture const root = session.shared.replica->status().picture;
     std::string const name = "node " + std::to_string(number);
-    auto const is_leaving = [&](raft::node_id node) { return cluster::number_of(node) == number; };
-    auto const is_running = [&](raft::node_id node) {
-        return is_leaving(node) && root.find(node) != nullptr && root.find(node)->is_heard;
+    auto const is_leaving = [&](raft::node_id holder) { return cluster::number_of(holder) == number; };
+    auto const is_running = [&](raft::node_id holder) {
+        return is_leaving(holder) && root.find(holder) != nullptr && root.find(holder)->is_heard;
     };
     std::string const held = cluster::shards_where(editor.map(), [&](cluster::placed_shard const& shard) {
         return !shard.is_everywhere && std::ranges::any_of(shard.holders, is_running);
     });
     if (!held.empty()) throw unconverted_shards().with_detail("The running " + name + " has " + held + '.');
     std::string const alone = cluster::shards_where(editor.map(), [&](cluster::placed_shard const& shard) {
-        auto const stays = [&](raft::node_id node) { return !is_leaving(node) && root.find(node) != nullptr; };
+        auto const stays = [&](raft::node_id holder) { return !is_leaving(holder) && root.find(holder) != nullptr; };
         return !shard.is_everywhere && std::ranges::any_of(shard.holders, is_leaving) &&
                std::ranges::none_of(shard.holders, stays);
     });
