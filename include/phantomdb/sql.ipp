@@ -460,9 +460,9 @@
 #include <phantomdb/sql/shards/feed_keeper.ipp>
 #include <phantomdb/sql/shards/founding.ipp>
 #include <phantomdb/sql/shards/group_commands.ipp>
+#include <phantomdb/sql/shards/group_placer.ipp>
 #include <phantomdb/sql/shards/group_places.ipp>
 #include <phantomdb/sql/shards/group_requests.ipp>
-#include <phantomdb/sql/shards/group_steward.ipp>
 #include <phantomdb/sql/shards/legacy/conversion.ipp>
 #include <phantomdb/sql/shards/node_questions.ipp>
 #include <phantomdb/sql/shards/object_rules.ipp>

@@ -22,7 +22,7 @@ using raft::node_id;
 /// Each round applies a plan, and then lets the leader of each group take one step toward its record.
 class planned_cluster {
 public:
-    groups_picture picture;
+    groups_state picture;
     std::size_t copied_replicas = 0;
 
     explicit planned_cluster(std::vector<std::string> const& places) {
@@ -142,7 +142,7 @@ int spread_of_counts(std::map<node_id, int> const& counts) {
 
 /// Keeps at least four nodes that do not drain.
 void change_planned_cluster(planned_cluster& cluster, std::mt19937& random) {
-    groups_picture& picture = cluster.picture;
+    groups_state& picture = cluster.picture;
     node_picture& node = picture.nodes[random() % picture.nodes.size()];
     bool const has_spare = std::ranges::count(picture.nodes, false, &node_picture::is_draining) > 4;
     switch (random() % 7) {
@@ -215,7 +215,7 @@ TEST_CASE("Raft groups follow joins, drains, failures and goals, and come to res
 
 TEST_CASE("Raft groups meet the goals of regions") {
     planned_cluster cluster({"eu/a", "eu/a", "eu/b", "eu/c", "us/a", "us/b", "us/c", "ap/a", "ap/b"});
-    groups_picture& picture = cluster.picture;
+    groups_state& picture = cluster.picture;
     picture.wanted_groups = 4;
     picture.regions = {"us"};
     picture.goals.home_region = "eu";

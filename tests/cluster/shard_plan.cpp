@@ -148,7 +148,7 @@ struct planned_cluster {
     }
 
     std::mt19937_64 random;
-    rebalance_picture picture;
+    rebalance_state picture;
     std::vector<std::string> rows;
     std::size_t open_groups = 0, moved_rows = 0;
     std::uint64_t last_number = 0;

@@ -67,7 +67,7 @@ public:
     cluster::legacy_node<storage::database_store>& legacy_shards() { return shards().legacy(); }
     cluster::group_node& groups() { return calls_.groups(); }
     node_questions& questions() { return questions_; }
-    group_requests& group_wishes_heard() { return group_requests_; }
+    group_requests& placement_demands() { return group_requests_; }
     /// Returns null unless this node archives its logs.
     log_archive::group_archiver const* archiver() const { return archiver_.get(); }
     /// Returns the state of this node's replicas of the groups other than the root.

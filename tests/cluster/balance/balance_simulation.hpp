@@ -144,7 +144,7 @@ private:
 
     /// The limits are those of rules 5 to 7 in docs/internals/rebalancing.md.
     void check_shards(balance_outcome& outcome) {
-        cluster::rebalance_picture const& picture = cluster_.picture();
+        cluster::rebalance_state const& picture = cluster_.picture();
         std::map<cluster::group_id, double> bytes, rates = cluster_.group_rates();
         for (auto const& [group, record] : picture.map->groups()) bytes[group] = 0, rates[group] += 0;
         for (cluster::group_shard const& shard : picture.map->shards()) {

@@ -46,7 +46,7 @@ inline constexpr double ping_rate = 2, lanes = 3;    ///< `transport_options::pi
 inline constexpr double announcement_rate = 2;       ///< `group_limits::announce_interval`, to every node
 inline constexpr double roll_call_rate = 2;          ///< `call_limits::roll_interval`, to each leader that a node uses
 inline constexpr double snapshot_report_rate = 3.3;  ///< `group_limits::report_interval`, in ticks of 100 ms
-inline constexpr double replica_poll_rate = 1;       ///< `group_steward::add_facts`
+inline constexpr double replica_poll_rate = 1;       ///< `group_placer::add_facts`
 inline constexpr double load_poll_rate = 0.1;        ///< `rebalancer::worker::longest_period`
 inline constexpr double oracle_bound_rate = 1;       ///< `time_source::extend_bound`
 inline constexpr double reservation_rate = 2;        ///< `sequence_states::adapt_reservation`, at most

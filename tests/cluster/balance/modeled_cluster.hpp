@@ -42,7 +42,7 @@ public:
     sim::random_source& random() { return random_; }
     modeled_tables& tables() { return tables_; }
     modeled_groups& groups() { return groups_; }
-    cluster::rebalance_picture const& picture() const { return picture_; }
+    cluster::rebalance_state const& picture() const { return picture_; }
     cluster::group_map const& map() const { return *picture_.map; }
     std::map<cluster::group_id, double> group_rates() const { return tables_.group_rates(map()); }
 
@@ -144,7 +144,7 @@ private:
     sim::random_source random_;
     modeled_tables tables_;
     modeled_groups groups_;
-    cluster::rebalance_picture picture_;
+    cluster::rebalance_state picture_;
     cluster::rebalance_plan request_;  // The last plan may ask for more or fewer groups.
     std::vector<cluster::load_period> first_periods_;
     std::map<std::uint64_t, std::size_t> moved_until_;

@@ -19,7 +19,7 @@ inline void require_of_balance(bool holds, char const* violation) {
     if (!holds) throw std::runtime_error(violation);
 }
 
-/// It does what `group_steward` and the leaders of the groups do. Node 1 leads the root group.
+/// It does what `group_placer` and the leaders of the groups do. Node 1 leads the root group.
 class modeled_groups {
 public:
     using node_id = raft::node_id;
@@ -30,7 +30,7 @@ public:
         picture_.root_leader = 1;
     }
 
-    cluster::groups_picture const& picture() const { return picture_; }
+    cluster::groups_state const& picture() const { return picture_; }
     cluster::node_picture& node(node_id id) { return picture_.nodes.at(id - 1); }
     cluster::node_picture const& node(node_id id) const { return picture_.nodes.at(id - 1); }
 
@@ -154,9 +154,9 @@ private:
         return false;
     }
 
-    cluster::groups_picture picture_;
-    std::optional<cluster::groups_picture> at_rest_;  // The plan for this picture changes nothing.
-    std::map<group_id, std::set<node_id>> voters_;    // These Raft IDs really vote.
+    cluster::groups_state picture_;
+    std::optional<cluster::groups_state> at_rest_;  // The plan for this picture changes nothing.
+    std::map<group_id, std::set<node_id>> voters_;  // These Raft IDs really vote.
     std::set<std::pair<group_id, node_id>> left_;
     std::size_t copied_ = 0, last_wanted_ = 0;
     bool is_stepping_ = false;

@@ -44,7 +44,7 @@ public:
     }
 
     /// Like `shard_meter`, this measures only the shards that the picture has no size for.
-    void measure(cluster::rebalance_picture& picture) const {
+    void measure(cluster::rebalance_state& picture) const {
         for (cluster::group_shard const& shard : picture.map->shards()) {
             if (picture.shard_bytes.contains(shard.number)) continue;
             modeled_table const& table = table_of(shard.family);

@@ -1,5 +1,5 @@
 /// @file Defines `plan_groups`, which decides which Raft groups exist, where their replicas are, and which node should
-/// lead each. It is a pure function. sql/shards/group_steward.hpp calls it on the root group's leader.
+/// lead each. It is a pure function. sql/shards/group_placer.hpp calls it on the root group's leader.
 ///
 /// 1. Groups are added or marked as surplus until their number is right. Each region that is asked for has one more.
 /// 2. A group is ready once it has a leader. A surplus group is removed once it is empty and nobody reads its past.
@@ -60,7 +60,7 @@ struct group_facts {
     friend bool operator==(group_facts const&, group_facts const&) = default;
 };
 
-struct groups_picture {
+struct groups_state {
     /// A node that is missing counts as `gone`. So does one that is being removed, although it may still run.
     std::vector<node_picture> nodes;
     raft::node_id root_leader = raft::nobody;
@@ -73,7 +73,7 @@ struct groups_picture {
     group_id last_group = 0;        ///< No number is used twice.
     bool may_change_ready = true;   ///< Without it, no group becomes ready and no ready group is removed.
 
-    friend bool operator==(groups_picture const&, groups_picture const&) = default;
+    friend bool operator==(groups_state const&, groups_state const&) = default;
 };
 
 /// Returns how many replicas a group should have if `nodes` nodes can take one. The goal `copies = 2` gives three,
@@ -89,6 +89,6 @@ void set_voting_nodes(group_record& record, std::set<raft::node_id> const& nodes
                       std::set<raft::node_id> const& replaced);
 
 /// Returns the records that should replace `picture.groups`. They are equal if there is nothing to do now.
-group_records plan_groups(groups_picture const& picture);
+group_records plan_groups(groups_state const& picture);
 
 }  // namespace phantomdb::cluster

@@ -17,7 +17,7 @@ namespace {
 
 class group_planner {
 public:
-    explicit group_planner(groups_picture const& picture)
+    explicit group_planner(groups_state const& picture)
         : picture_(picture), groups_(picture.groups), last_group_(picture.last_group) {
         for (node_picture const& node : picture.nodes) {
             if (node.state != node_state::gone) nodes_[node.node] = &node;
@@ -313,7 +313,7 @@ private:
         }
     }
 
-    groups_picture const& picture_;
+    groups_state const& picture_;
     group_records groups_;
     group_id last_group_;
     std::map<node_id, node_picture const*> nodes_;
@@ -353,6 +353,6 @@ void set_voting_nodes(group_record& record, std::set<raft::node_id> const& nodes
     }
 }
 
-group_records plan_groups(groups_picture const& picture) { return group_planner(picture).plan(); }
+group_records plan_groups(groups_state const& picture) { return group_planner(picture).plan(); }
 
 }  // namespace phantomdb::cluster

@@ -27,7 +27,7 @@ struct split_choice {
 /// are attributed by the picture's map, so they stay useful while shards move.
 class shard_loads {
 public:
-    explicit shard_loads(rebalance_picture const& picture);
+    explicit shard_loads(rebalance_state const& picture);
 
     // Without a period, these return the mean of all periods.
     double of_group(group_id group, std::optional<std::size_t> period = {}) const;
@@ -51,7 +51,7 @@ private:
     template <class Key>
     double rate_in(std::map<Key, rates> const& all, Key key, std::optional<std::size_t> period) const;
 
-    rebalance_picture const& picture_;
+    rebalance_state const& picture_;
     std::map<group_id, rates> groups_;
     std::map<std::uint32_t, rates> unplaced_;
     std::map<std::uint64_t, rates> shards_;

@@ -1,4 +1,4 @@
-/// @file Adds up the samples of a `rebalance_picture`.
+/// @file Adds up the samples of a `rebalance_state`.
 #pragma once
 
 #include <phantomdb/cluster/groups/shard_loads.hpp>
@@ -28,7 +28,7 @@ std::optional<std::string> split_point_of(group_map const& map, std::string_view
     return home;
 }
 
-shard_loads::shard_loads(rebalance_picture const& picture) : picture_(picture) {
+shard_loads::shard_loads(rebalance_state const& picture) : picture_(picture) {
     std::size_t const periods = picture.periods.size();
     for (std::size_t period = 0; period < periods; ++period) {
         for (load_sample const& sample : picture.periods[period]) {

@@ -46,7 +46,7 @@ struct region_span {
     std::string from, to, region;
 };
 
-struct rebalance_picture {
+struct rebalance_state {
     std::shared_ptr<group_map const> map;
     std::vector<wanted_table> tables;          ///< A table comes after the one whose family it joins.
     std::vector<region_span> regions;          ///< These are the homes that name each region, in rising order.
@@ -86,6 +86,6 @@ struct rebalance_plan {
 };
 
 /// The caller sets `map_change::position` in the step.
-rebalance_plan plan_shards(rebalance_picture const& picture);
+rebalance_plan plan_shards(rebalance_state const& picture);
 
 }  // namespace phantomdb::cluster

@@ -17,7 +17,7 @@ std::uint32_t hash_width(group_shard const& shard) { return shard.hash_to - shar
 
 }  // namespace
 
-shard_planner::shard_planner(rebalance_picture const& picture)
+shard_planner::shard_planner(rebalance_state const& picture)
     : picture_(picture), map_(*picture.map), loads_(picture), root_loads_(picture.periods.size()) {
     for (auto const& [group, record] : map_.groups()) {
         if (record.is_surplus) continue;
@@ -332,6 +332,6 @@ shard_planner::step shard_planner::merge_shards() const {
     return std::nullopt;
 }
 
-rebalance_plan plan_shards(rebalance_picture const& picture) { return shard_planner(picture).plan(); }
+rebalance_plan plan_shards(rebalance_state const& picture) { return shard_planner(picture).plan(); }
 
 }  // namespace phantomdb::cluster

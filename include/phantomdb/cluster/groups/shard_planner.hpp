@@ -17,7 +17,7 @@ namespace phantomdb::cluster {
 /// It borrows the picture, and makes one plan.
 class shard_planner {
 public:
-    explicit shard_planner(rebalance_picture const& picture);
+    explicit shard_planner(rebalance_state const& picture);
     rebalance_plan plan() const;
 
 private:
@@ -57,7 +57,7 @@ private:
     /// Returns the part of a shard from `home` on, and shortens the shard to the rest.
     static group_shard split_off(group_shard& shard, std::string const& home);
 
-    rebalance_picture const& picture_;
+    rebalance_state const& picture_;
     group_map const& map_;
     shard_loads const loads_;
     std::map<std::string, std::vector<group_id>> open_groups_;  // These are by region.

@@ -3,7 +3,7 @@
 
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
-#include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/group_placer.hpp>
 #include <phantomdb/sql/shards/legacy/conversion.hpp>
 #include <phantomdb/sql/shards/rebalancer.hpp>
 
@@ -54,7 +54,7 @@ private:
 
     instance::shared_state& shared_;
     legacy_keeper legacy_;
-    group_steward groups_;
+    group_placer groups_;
     rebalancer rebalancer_;
 };
 

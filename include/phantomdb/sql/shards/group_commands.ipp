@@ -252,7 +252,7 @@ void release_group_replicas(session_core& session, raft::node_id number, bool ac
                                     " would have no majority",
                                 hint);
         }
-        send_group_wishes(session.shared, {.leaving = {number}});
+        send_placement_demand(session.shared, {.leaving = {number}});
     }
 }
 

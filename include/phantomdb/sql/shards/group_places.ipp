@@ -185,8 +185,8 @@ private:
             return;
         // The upgrade of the other nodes may take hours.
         if (!node_.replicated->legacy_shards().map()->empty()) return;
-        group_wishes wishes;
-        if (table.place == schema::table_place::by_region) wishes.regions = regions();
+        placement_demand demand;
+        if (table.place == schema::table_place::by_region) demand.regions = regions();
         auto const stays = [&](cluster::member_picture const& member) {
             return !member.is_overdue && !root.drains(member);
         };
@@ -194,19 +194,19 @@ private:
         bool const has_groups = groups_.is_active() && !open_groups(*groups_.map()).empty();
         if (goals.groups == automatic_groups && !has_groups) {
             if (nodes < 2 && !goals.copies) return;
-            wishes.groups = begins_whole(goals, table) ? 1 : nodes;
+            demand.groups = begins_whole(goals, table) ? 1 : nodes;
         }
-        std::size_t const count = goals.groups > 1U ? *goals.groups : wishes.groups;
+        std::size_t const count = goals.groups > 1U ? *goals.groups : demand.groups;
         auto const are_ready = [&] {
             if (!groups_.is_active()) return false;
             auto const map = groups_.map();
             auto const has_group = [&](std::string const& region) { return !open_groups(*map, region).empty(); };
-            return open_groups(*map).size() >= count && std::ranges::all_of(wishes.regions, has_group);
+            return open_groups(*map).size() >= count && std::ranges::all_of(demand.regions, has_group);
         };
         for (auto const until = std::chrono::steady_clock::now() + patience;
              !are_ready() && std::chrono::steady_clock::now() < until; std::this_thread::sleep_for(pause)) {
             if (transaction_.options().cancel != nullptr) transaction_.options().cancel->check();
-            send_group_wishes(node_, wishes);
+            send_placement_demand(node_, demand);
         }
     }
 

@@ -17,8 +17,8 @@
 
 namespace phantomdb::sql {
 
-/// What somebody wants of the `group_steward`.
-struct group_wishes {
+/// What somebody wants of the `group_placer`.
+struct placement_demand {
     std::uint32_t groups = 0;           ///< With the goal `groups = auto`, there should be at least so many.
     std::set<std::string> regions{};    ///< Each of these should have a group.
     std::set<raft::node_id> leaving{};  ///< The nodes with these numbers should have no replicas, whatever that costs.
@@ -29,16 +29,16 @@ struct group_wishes {
     }
 };
 
-/// Keeps the wishes that this node has heard lately. A wish lasts for a few seconds, so whoever waits for it repeats it.
+/// Keeps the demands that this node has heard lately. A demand lasts for a few seconds, so whoever waits for it repeats it.
 /// It is thread-safe.
 class group_requests {
 public:
     static bool recognizes(std::string_view question);
     std::string answer(std::string_view question, std::vector<cluster::replica_report> const& replicas);
 
-    void add(group_wishes const& wishes);
+    void add(placement_demand const& demand);
     /// Returns all that still hold. The number of groups is returned only once.
-    group_wishes take();
+    placement_demand take();
 
 private:
     using clock = std::chrono::steady_clock;
@@ -58,6 +58,6 @@ replica_reports gather_replica_reports(instance::shared_state& node);
 cluster::replica_report const* leader_report(replica_reports const& reports, cluster::group_id group);
 
 /// Tells the root group's leader. The message may get lost.
-void send_group_wishes(instance::shared_state& node, group_wishes const& wishes);
+void send_placement_demand(instance::shared_state& node, placement_demand const& demand);
 
 }  // namespace phantomdb::sql

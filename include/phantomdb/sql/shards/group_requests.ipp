@@ -13,12 +13,13 @@ namespace phantomdb::sql {
 
 namespace {
 
-/// Wishes follow the mark. The answer always has the node's replicas.
+/// A demand follows the mark. The answer always has the node's replicas.
 constexpr std::string_view group_question_mark = "ask grps";
 
-cluster::pending_call ask_about_groups(instance::shared_state& node, raft::node_id other, group_wishes const& wishes) {
+cluster::pending_call ask_about_groups(instance::shared_state& node, raft::node_id other,
+                                       placement_demand const& demand) {
     constexpr std::chrono::seconds patience{1};
-    return node.replicated->shards().ask_node(other, std::string(group_question_mark) + codec::pack(wishes), patience);
+    return node.replicated->shards().ask_node(other, std::string(group_question_mark) + codec::pack(demand), patience);
 }
 
 std::optional<std::string> await_group_answer(cluster::pending_call& call) {
@@ -36,27 +37,27 @@ std::optional<std::string> await_group_answer(cluster::pending_call& call) {
 bool group_requests::recognizes(std::string_view question) { return question.starts_with(group_question_mark); }
 
 std::string group_requests::answer(std::string_view question, std::vector<cluster::replica_report> const& replicas) {
-    add(codec::unpack<group_wishes>(question.substr(group_question_mark.size())));
+    add(codec::unpack<placement_demand>(question.substr(group_question_mark.size())));
     return codec::pack(replicas);
 }
 
-void group_requests::add(group_wishes const& wishes) {
+void group_requests::add(placement_demand const& demand) {
     constexpr std::chrono::seconds lifetime{5};
     std::lock_guard const hold(mutex_);
-    groups_ = std::max(groups_, wishes.groups);
-    for (std::string const& region : wishes.regions) regions_[region] = clock::now() + lifetime;
-    for (raft::node_id const node : wishes.leaving) leaving_[node] = clock::now() + lifetime;
+    groups_ = std::max(groups_, demand.groups);
+    for (std::string const& region : demand.regions) regions_[region] = clock::now() + lifetime;
+    for (raft::node_id const node : demand.leaving) leaving_[node] = clock::now() + lifetime;
 }
 
-group_wishes group_requests::take() {
+placement_demand group_requests::take() {
     auto const has_expired = [now = clock::now()](auto const& entry) { return entry.second < now; };
     std::lock_guard const hold(mutex_);
     std::erase_if(regions_, has_expired);
     std::erase_if(leaving_, has_expired);
-    group_wishes wishes{std::exchange(groups_, 0)};
-    for (auto const& [region, until] : regions_) wishes.regions.insert(region);
-    for (auto const& [node, until] : leaving_) wishes.leaving.insert(node);
-    return wishes;
+    placement_demand demand{std::exchange(groups_, 0)};
+    for (auto const& [region, until] : regions_) demand.regions.insert(region);
+    for (auto const& [node, until] : leaving_) demand.leaving.insert(node);
+    return demand;
 }
 
 replica_reports gather_replica_reports(instance::shared_state& node) {
@@ -85,11 +86,11 @@ cluster::replica_report const* leader_report(replica_reports const& reports, clu
     return latest != nullptr && latest->role == raft::role::leader ? latest : nullptr;
 }
 
-void send_group_wishes(instance::shared_state& node, group_wishes const& wishes) {
+void send_placement_demand(instance::shared_state& node, placement_demand const& demand) {
     raft::node_id const leader = node.replicated->groups().leader_of(cluster::root_group);
-    if (leader == node.replica->id()) return node.replicated->group_wishes_heard().add(wishes);
+    if (leader == node.replica->id()) return node.replicated->placement_demands().add(demand);
     if (leader == raft::nobody) return;
-    cluster::pending_call call = ask_about_groups(node, leader, wishes);
+    cluster::pending_call call = ask_about_groups(node, leader, demand);
     await_group_answer(call);
 }
 

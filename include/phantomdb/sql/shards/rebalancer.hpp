@@ -14,7 +14,7 @@
 
 namespace phantomdb::sql {
 
-class group_steward;
+class group_placer;
 
 /// The root group's leader has one for each of its terms, and one thread calls it. It has a thread of its own, because a
 /// move can take minutes, and the repair of groups must not wait for it.
@@ -26,8 +26,8 @@ public:
     /// Ends the move under way at its next step.
     ~rebalancer();
 
-    /// Passes the cluster state to the thread, and the thread's requests for groups to `steward`. It does not wait.
-    void round(cluster::group_picture const& root, group_steward& steward);
+    /// Passes the cluster state to the thread, and the thread's requests for groups to `placer`. It does not wait.
+    void round(cluster::group_picture const& root, group_placer& placer);
 
 private:
     class worker;

@@ -6,7 +6,7 @@
 #include <phantomdb/cluster/groups/mover.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
-#include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/group_placer.hpp>
 #include <phantomdb/sql/shards/legacy/conversion.hpp>
 #include <phantomdb/sql/shards/rebalancer.hpp>
 #include <phantomdb/sql/shards/shard_meter.hpp>
@@ -226,7 +226,7 @@ private:
     cluster::shard_mover mover_;
     feed_keeper feeds_;
 
-    cluster::rebalance_picture picture_;
+    cluster::rebalance_state picture_;
     std::uint64_t catalog_version_ = 0, marked_version_ = 0;
     bool has_news_ = true;  // The last plan was made for another picture.
     bool needs_recovery_ = node_.is_active();
@@ -247,11 +247,11 @@ rebalancer::~rebalancer() {
     if (thread_.joinable()) thread_.join();
 }
 
-void rebalancer::round(cluster::group_picture const& root, group_steward& steward) {
+void rebalancer::round(cluster::group_picture const& root, group_placer& placer) {
     std::lock_guard const hold(mutex_);
     root_ = root;
-    steward.want_groups(std::exchange(wanted_groups_, 0));
-    if (auto const group = std::exchange(retired_, std::nullopt)) steward.retire(*group);
+    placer.want_groups(std::exchange(wanted_groups_, 0));
+    if (auto const group = std::exchange(retired_, std::nullopt)) placer.retire(*group);
     bool const may_have_work = shared_.replicated->groups().is_active() ||
                                root.members.size() > cluster::wanted_replicas(root.goals, root.members.size());
     if (may_have_work && !thread_.joinable()) thread_ = std::thread([this] { run(); });

@@ -1,4 +1,4 @@
-/// @file Defines `shard_meter`, which collects the load and the sizes for a `cluster::rebalance_picture`. Private to the
+/// @file Defines `shard_meter`, which collects the load and the sizes for a `cluster::rebalance_state`. Private to the
 /// library.
 #pragma once
 
@@ -22,17 +22,17 @@ public:
     explicit shard_meter(cluster::group_node& groups) : node_(groups) {}
 
     /// Adds the load since the last call to the picture, and drops its oldest period.
-    void end_period(cluster::rebalance_picture& picture);
+    void end_period(cluster::rebalance_state& picture);
     /// Measures the shards that are new, or were written in an earlier period. With `unplaced`, it also measures the
     /// tables and indexes in the root group.
-    void measure(cluster::rebalance_picture& picture, bool unplaced);
+    void measure(cluster::rebalance_state& picture, bool unplaced);
     /// Makes the next call measure the families that objects have joined or left.
     void forget_sizes(cluster::map_change const& change);
 
 private:
     using clock = std::chrono::steady_clock;
 
-    void measure_shard(cluster::rebalance_picture& picture, cluster::group_shard const& shard) const;
+    void measure_shard(cluster::rebalance_state& picture, cluster::group_shard const& shard) const;
 
     cluster::group_node& node_;
     std::optional<clock::time_point> period_start_;

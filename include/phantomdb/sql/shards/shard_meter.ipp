@@ -37,7 +37,7 @@ void add_measured_ranges(cluster::group_map const& map, std::uint32_t object, cl
 
 }  // namespace
 
-void shard_meter::end_period(cluster::rebalance_picture& picture) {
+void shard_meter::end_period(cluster::rebalance_state& picture) {
     constexpr double read_cost = 0.25;  // A read takes about so much of a commit's processor time.
     auto const start = std::exchange(period_start_, clock::now());
     double const seconds = start ? std::chrono::duration<double>(*period_start_ - *start).count() : 1;
@@ -76,7 +76,7 @@ void shard_meter::forget_sizes(cluster::map_change const& change) {
     }
 }
 
-void shard_meter::measure_shard(cluster::rebalance_picture& picture, cluster::group_shard const& shard) const {
+void shard_meter::measure_shard(cluster::rebalance_state& picture, cluster::group_shard const& shard) const {
     cluster::group_map const& map = *picture.map;
     cluster::move_request request{cluster::move_request_kind::size, picture.shard_size};
     for (auto const& [object, rule] : map.objects()) {
@@ -91,7 +91,7 @@ void shard_meter::measure_shard(cluster::rebalance_picture& picture, cluster::gr
     picture.middle_keys[shard.number] = std::move(size.middle_keys);
 }
 
-void shard_meter::measure(cluster::rebalance_picture& picture, bool unplaced) {
+void shard_meter::measure(cluster::rebalance_state& picture, bool unplaced) {
     cluster::group_map const& map = *picture.map;
     std::map<std::uint64_t, std::uint64_t> generations;
     for (cluster::group_shard const& shard : map.shards()) generations[shard.number] = shard.generation;

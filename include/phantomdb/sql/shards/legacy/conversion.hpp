@@ -40,7 +40,7 @@ bool is_split_point_inherited(cluster::placed_shard const& legacy, cluster::grou
 
 /// Returns a step that gives a placed family the manual split points that it had in `legacy`, if one lacks them.
 std::optional<cluster::shard_step> inherit_split_points(cluster::shard_map const& legacy,
-                                                        cluster::rebalance_picture const& picture);
+                                                        cluster::rebalance_state const& picture);
 /// Drops the map if no table is stored in its shards any more, and returns whether it did. Throws as reads and commits
 /// do, and `object_not_in_prerequisite_state` while the shards have other rows.
 bool drop_legacy_shards(instance::shared_state& node);

@@ -145,7 +145,7 @@ bool is_split_point_inherited(cluster::placed_shard const& legacy, cluster::grou
 }
 
 std::optional<cluster::shard_step> inherit_split_points(cluster::shard_map const& legacy,
-                                                        cluster::rebalance_picture const& picture) {
+                                                        cluster::rebalance_state const& picture) {
     std::optional<cluster::shard_step> step;
     for (cluster::placed_shard const& old : legacy.shards()) {
         cluster::object_rule const* const rule = picture.map->rule_of(storage::object_of(old.from));

@@ -1,4 +1,4 @@
-/// @file Defines `group_steward`, which applies the rules of cluster/groups/group_plan.hpp to a running cluster. Private
+/// @file Defines `group_placer`, which applies the rules of cluster/groups/group_plan.hpp to a running cluster. Private
 /// to the library.
 #pragma once
 
@@ -16,9 +16,9 @@
 namespace phantomdb::sql {
 
 /// The root group's leader has one for each of its terms. One thread uses it.
-class group_steward {
+class group_placer {
 public:
-    explicit group_steward(instance::shared_state& shared) : shared_(shared), started_at_(clock::now()) {}
+    explicit group_placer(instance::shared_state& shared) : shared_(shared), started_at_(clock::now()) {}
 
     /// Commits the next change of the groups, if one is due. Returns true while the groups are changing.
     bool round(cluster::group_picture const& root);
@@ -42,8 +42,8 @@ private:
 
     std::vector<cluster::node_picture> picture_nodes(cluster::group_picture const& root,
                                                      std::set<raft::node_id> const& leaving);
-    void add_demand(cluster::groups_picture& picture, cluster::group_map const& map, group_wishes const& wishes);
-    void add_facts(cluster::groups_picture& picture, cluster::group_map const& map, cluster::group_picture const& root);
+    void add_demand(cluster::groups_state& picture, cluster::group_map const& map, placement_demand const& demand);
+    void add_facts(cluster::groups_state& picture, cluster::group_map const& map, cluster::group_picture const& root);
     bool is_unused(cluster::group_id group);
     bool may_start_groups(cluster::group_picture const& root) const;
     void commit(cluster::group_records const& before, cluster::group_records const& after);
@@ -58,7 +58,7 @@ private:
     cluster::group_records reported_for_;  // The reports were gathered after these records were committed.
     clock::time_point reported_at_, may_change_ready_at_;
     bool is_changing_ = false;
-    std::optional<cluster::groups_picture> at_rest_;  // The last plan for this picture changed nothing.
+    std::optional<cluster::groups_state> at_rest_;  // The last plan for this picture changed nothing.
     std::uint64_t catalog_version_ = 0;
     bool has_regional_table_ = false, has_hashed_table_ = false;  // These are of that catalog.
 };

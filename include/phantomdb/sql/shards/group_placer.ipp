@@ -11,7 +11,7 @@
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
-#include <phantomdb/sql/shards/group_steward.hpp>
+#include <phantomdb/sql/shards/group_placer.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
 
 #include <algorithm>
@@ -57,25 +57,25 @@ void adopt_replicas(cluster::group_records& records, replica_reports const& repo
 
 }  // namespace
 
-void group_steward::want_groups(std::size_t count) { wanted_ = std::max(wanted_, count); }
+void group_placer::want_groups(std::size_t count) { wanted_ = std::max(wanted_, count); }
 
-bool group_steward::round(cluster::group_picture const& root) {
+bool group_placer::round(cluster::group_picture const& root) {
     auto const listening = std::chrono::milliseconds(shared_.configuration.number("phantomdb.election_timeout"));
     cluster::group_node& node = shared_.replicated->groups();
     auto const map = node.is_active() ? node.map() : std::make_shared<cluster::group_map const>();
     if (!root.goals.groups && map->empty()) return false;
 
-    group_wishes const wishes = shared_.replicated->group_wishes_heard().take();
-    want_groups(wishes.groups);
-    cluster::groups_picture picture;
-    picture.nodes = picture_nodes(root, wishes.leaving);
+    placement_demand const demand = shared_.replicated->placement_demands().take();
+    want_groups(demand.groups);
+    cluster::groups_state picture;
+    picture.nodes = picture_nodes(root, demand.leaving);
     // A new leader has heard of nobody yet.
     bool const are_all_heard = std::ranges::all_of(root.members, &cluster::member_picture::is_caught_up);
     if (!are_all_heard && clock::now() < started_at_ + listening) return false;
     picture.root_leader = root.leader;
     picture.goals = root.goals;
     picture.groups = map->groups();
-    add_demand(picture, *map, wishes);
+    add_demand(picture, *map, demand);
     if (picture.groups.empty() && picture.wanted_groups == 0 && picture.regions.empty()) return false;
     if (ready_among(picture.groups).empty() && !may_start_groups(root)) return false;
     picture.last_group =
@@ -95,8 +95,8 @@ bool group_steward::round(cluster::group_picture const& root) {
     return has_changes;
 }
 
-std::vector<cluster::node_picture> group_steward::picture_nodes(cluster::group_picture const& root,
-                                                                std::set<raft::node_id> const& leaving) {
+std::vector<cluster::node_picture> group_placer::picture_nodes(cluster::group_picture const& root,
+                                                               std::set<raft::node_id> const& leaving) {
     using enum cluster::node_state;
     constexpr std::chrono::seconds short_silence{2};
     std::vector<cluster::node_picture> nodes;
@@ -117,8 +117,8 @@ std::vector<cluster::node_picture> group_steward::picture_nodes(cluster::group_p
     return nodes;
 }
 
-void group_steward::add_demand(cluster::groups_picture& picture, cluster::group_map const& map,
-                               group_wishes const& wishes) {
+void group_placer::add_demand(cluster::groups_state& picture, cluster::group_map const& map,
+                              placement_demand const& demand) {
     auto const catalog = shared_.catalog.settled();
     if (std::exchange(catalog_version_, catalog->version()) != catalog->version()) {
         has_regional_table_ = has_hashed_table_ = false;
@@ -150,7 +150,7 @@ void group_steward::add_demand(cluster::groups_picture& picture, cluster::group_
         picture.wanted_groups = *goal > 1 ? *goal : 0;
     }
     if (goal == 1U || picture.wanted_groups == 0) return;
-    picture.regions = wishes.regions;
+    picture.regions = demand.regions;
     for (cluster::group_shard const& shard : map.shards()) picture.regions.insert(shard.region);
     std::set<std::string> present;
     for (cluster::node_picture const& one : picture.nodes) present.insert(one.where.region);
@@ -159,8 +159,8 @@ void group_steward::add_demand(cluster::groups_picture& picture, cluster::group_
                   [&](std::string const& region) { return region.empty() || !present.contains(region); });
 }
 
-void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_map const& map,
-                              cluster::group_picture const& root) {
+void group_placer::add_facts(cluster::groups_state& picture, cluster::group_map const& map,
+                             cluster::group_picture const& root) {
     constexpr std::chrono::milliseconds busy_interval{100}, idle_interval{1000};
     if (map.groups().empty()) return;
     if (reported_for_ != map.groups() || clock::now() > reported_at_ + (is_changing_ ? busy_interval : idle_interval)) {
@@ -197,7 +197,7 @@ void group_steward::add_facts(cluster::groups_picture& picture, cluster::group_m
 }
 
 /// The group is empty. The delay lets the statements finish that had chosen it for their table locks.
-bool group_steward::is_unused(cluster::group_id group) {
+bool group_placer::is_unused(cluster::group_id group) {
     constexpr std::chrono::seconds delay{2};
     cluster::group_node& node = shared_.replicated->groups();
     if (!emptied_.contains(group)) emptied_.emplace(group, emptying{clock::now(), node.times().issue().time});
@@ -206,7 +206,7 @@ bool group_steward::is_unused(cluster::group_id group) {
 }
 
 /// An older node cannot run a second group, and a prepared transaction may commit DDL that the others would not see.
-bool group_steward::may_start_groups(cluster::group_picture const& root) const {
+bool group_placer::may_start_groups(cluster::group_picture const& root) const {
     auto const is_upgraded = [&](cluster::member_picture const& member) {
         return member.node == root.leader ||
                shared_.replica->groups().network().protocol_of(member.node) >= cluster::first_protocol_with_groups;
@@ -214,7 +214,7 @@ bool group_steward::may_start_groups(cluster::group_picture const& root) const {
     return std::ranges::all_of(root.members, is_upgraded) && mvcc::held_labels(shared_.shard->view()).empty();
 }
 
-void group_steward::commit(cluster::group_records const& before, cluster::group_records const& after) {
+void group_placer::commit(cluster::group_records const& before, cluster::group_records const& after) {
     constexpr std::chrono::milliseconds lock_timeout{250};
     constexpr std::chrono::seconds pause_after_timeout{1};
     cluster::group_node& node = shared_.replicated->groups();
