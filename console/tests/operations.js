@@ -161,7 +161,11 @@ step("statements and sessions of all nodes are shown, and a session ends on its 
 });
 
 step("a profile names the waits for other nodes", async () => {
-  await eventually(() => admin.run("select 1 from phantom.shards join phantom.groups using (raft_group) where leader <> $1 and rows > 100", [numberOf(leader)]));
+  await eventually(() =>
+    admin.run("select 1 from phantom.shards join phantom.groups using (raft_group) where leader <> $1 and rows > 100", [
+      numberOf(leader),
+    ]),
+  );
   await open("Query");
   // On a busy machine, an answer may arrive before the statement has begun to wait for it.
   await eventually(async () => {
