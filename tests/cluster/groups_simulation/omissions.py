@@ -30,7 +30,7 @@ def falsify(file: str, condition: str) -> Edit:
 
 def ignore_time_of(request_kind: str) -> Edit:
     """Every request carries its sender's time, so a rule about one kind's time has to be left out here too."""
-    statement = "time_->raise(asked.time);"
+    statement = "time_->raise(asked.time);\n    group_reply reply;"
     return replace("node.ipp", statement, f"if (!OMIT || asked.kind != group_request_kind::{request_kind}) {statement}")
 
 
