@@ -68,12 +68,12 @@ struct untyped_database::state {
             else parts.group.await_reads();
         }
         exec::stored_catalog const& stored = *parts.catalog;
-        exec::sql_view view;
-        auto const take = [&] { view = parts.view(); };
+        std::optional<exec::sql_view> view;
+        auto const take = [&] { view.emplace(parts.host->newest(), mvcc::own_writes(), nullptr); };
         if (last.database != number || !stored.is_still(last.bound->version, take)) {
-            last = {number, take_with_schema(parts, view)};
+            last = {number, take_with_schema(parts, view.emplace())};
         }
-        use(std::move(view), last.bound);
+        use(*std::move(view), last.bound);
     }
 
     [[gnu::noinline]] std::shared_ptr<bound_schema const> take_with_schema(data_directory::engine& parts,
