@@ -27,7 +27,7 @@ public:
     shard_map const& map() const { return map_; }
 
     /// The `gone` nodes lose all their replicas. The `late` ones lose those that one of the `sound` nodes has too.
-    /// A shard that is lost loses its fillers.
+    /// A lost shard also drops the replicas that are being added.
     void release(std::set<raft::node_id> const& gone, std::set<raft::node_id> const& late,
                  std::set<raft::node_id> const& sound) {
         for (placed_shard shard : map_.shards()) {
@@ -54,7 +54,7 @@ public:
         if (lost == nullptr || !lost->is_lost())
             throw error(errc::object_not_in_prerequisite_state, "shard " + std::to_string(number) + " is not lost");
         placed_shard shard = *lost;
-        // A filler has some of the rows, and would keep them if it became the holder.
+        // A replica that is being added has some of the rows, and would keep them as the only replica.
         if (shard.fillers.contains(node)) {
             throw error(errc::object_not_in_prerequisite_state, "shard " + std::to_string(number) + " is being copied")
                 .with_hint("Try again in a moment.");
