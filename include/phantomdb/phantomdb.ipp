@@ -139,6 +139,7 @@
 #include <phantomdb/instance/sagas/attempt.ipp>
 #include <phantomdb/instance/sagas/board.ipp>
 #include <phantomdb/instance/sagas/control.ipp>
+#include <phantomdb/instance/sagas/group_queue.ipp>
 #include <phantomdb/instance/sagas/progress.ipp>
 #include <phantomdb/instance/sagas/records.ipp>
 #include <phantomdb/instance/sagas/worker_pool.ipp>

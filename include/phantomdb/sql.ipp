@@ -38,6 +38,7 @@
 #include <phantomdb/cluster/groups/replica_host.ipp>
 #include <phantomdb/cluster/groups/replica_orders.ipp>
 #include <phantomdb/cluster/groups/row_watch.ipp>
+#include <phantomdb/cluster/groups/saga_groups.ipp>
 #include <phantomdb/cluster/groups/shard_loads.ipp>
 #include <phantomdb/cluster/groups/shard_plan.ipp>
 #include <phantomdb/cluster/groups/shard_plan_load.ipp>

@@ -11,6 +11,8 @@
 
 namespace phantomdb::mvcc {
 
+class placed_sagas;
+
 /// Outside the root group, a transaction on the leader's own node locks under its ID with this bit set.
 inline constexpr std::uint64_t local_owner_bit = std::uint64_t{1} << 61;
 
@@ -29,6 +31,8 @@ public:
     virtual storage::database_snapshot as_single_store(storage::database_snapshot const& self) const = 0;
     /// Returns this node's stores of the groups other than the root.
     virtual std::vector<std::shared_ptr<local_shard>> other_stores() const = 0;
+    /// Returns null if the root snapshot has all records of sagas.
+    virtual placed_sagas const* sagas() const = 0;
 };
 
 /// Makes the catalog, the tables and the clients' records of a snapshot show the same moment. `take` takes a new

@@ -37,6 +37,9 @@ public:
     virtual ~group_transaction() = default;
 
     virtual bool lock(transaction<Store>& owner, std::string_view key, lock_mode mode, lock_wait wait) = 0;
+    /// Shares the lock of a saga's definition in the group of `neighbor`, so that it adds no participant.
+    virtual bool share_beside(transaction<Store>& owner, std::string_view key, std::string_view neighbor,
+                              lock_wait wait) = 0;
     virtual void lock_free_ones(transaction<Store>& owner, std::span<lock_request const> wanted) = 0;
     /// Returns true while locks are only recorded, to be sent with the commit.
     virtual bool defers_locks() const = 0;

@@ -8,6 +8,7 @@
 #include <phantomdb/cluster/call_host.hpp>
 #include <phantomdb/cluster/groups/pieces.hpp>
 #include <phantomdb/cluster/groups/replica_host.hpp>
+#include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/archive/groups/archiver.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
@@ -102,6 +103,7 @@ public:
     /// From now on the catalog and the counters of `parts` follow; they catch up first.
     void keep(data_directory::engine& parts) {
         kept_ = &parts;
+        groups().sagas().on_change([board = parts.saga_board] { board->wake(); });
         parts.catalog->share_with_other_nodes();
         {
             std::lock_guard const hold(unfollowed_);

@@ -18,6 +18,7 @@ namespace phantomdb::cluster {
 struct metadata_changes {
     bool changes_map = false;
     bool defines = false;  ///< It must raise the schema version in every group.
+    bool writes_sagas = false;
 
     static metadata_changes of(storage::write_batch const& batch);
 };

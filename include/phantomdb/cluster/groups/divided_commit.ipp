@@ -20,7 +20,9 @@ metadata_changes metadata_changes::of(storage::write_batch const& batch) {
     auto const look = [&](std::string_view key, auto&&...) {
         if (is_user_key(key)) return;
         changes.changes_map |= has_kind(key, group_key_kind::map);
-        changes.defines |= key.starts_with(definition) || key.starts_with(table_lock) || key == reader_barrier;
+        changes.defines |= key.starts_with(definition) || key.starts_with(table_lock) || key == reader_barrier ||
+                           schema::is_saga_definition(key);
+        changes.writes_sagas |= schema::is_saga_record(key);
     };
     batch.for_each(look, look, [](std::string_view, std::string_view) {});
     return changes;
@@ -164,7 +166,7 @@ void divided_commit::add(storage::write_batch const& batch) {
     bool changes_group = false;
     auto const add_key = [&](std::string_view key, std::optional<std::string_view> value = {}) {
         auto const write = [&](part& target) { value ? target.batch.put(key, *value) : target.batch.erase(key); };
-        if (is_user_key(key)) return write(part_for(key));
+        if (is_placeable(key)) return write(part_for(key));
         if (is_scattered(key)) return static_cast<void>(feed_rows.emplace_back(key, value));
         bool is_for_all_writers = false;
         std::set<group_id> const groups = groups_of_record(key, is_for_all_writers);

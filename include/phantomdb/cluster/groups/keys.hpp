@@ -33,6 +33,7 @@
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
 #include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/saga_keys.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 
@@ -104,6 +105,8 @@ inline std::string table_lock_notice(std::uint32_t table) {
 
 /// Returns whether the key belongs to a table or an index, or is a chunk of a large value.
 inline bool is_user_key(std::string_view key) { return storage::object_of(key) >= schema::first_user_id; }
+/// Returns whether the map can give the key to another group than the root.
+inline bool is_placeable(std::string_view key) { return is_user_key(key) || schema::is_saga_record(key); }
 
 /// Returns whether the key is of a kind that clients change in their transactions although it is in no table.
 inline bool is_client_record(std::string_view key) {

@@ -39,7 +39,7 @@ public:
         if (rank > greatest_rank_.load(std::memory_order_relaxed)) return;
         std::vector<std::string> keys;
         list_keys([&](std::string_view key) {
-            if (is_user_key(key) && keys.size() < most_keys) keys.emplace_back(key.substr(0, most_key_bytes));
+            if (is_placeable(key) && keys.size() < most_keys) keys.emplace_back(key.substr(0, most_key_bytes));
         });
         std::lock_guard const hold(mutex_);
         samples_.emplace_back(rank, std::move(keys));

@@ -44,6 +44,7 @@ parsed_shard_key parse_shard_key(object_rule const& rule, std::string_view key) 
 
 /// Keys without a whole shard key have hash 0.
 std::uint32_t hash_of_key(object_rule const& rule, std::string_view key) {
+    if (schema::is_saga_record(key)) return codec::hash64(schema::saga_record_of(key)) % hash_count;
     if (rule.columns.empty()) {
         std::string const row = codec::is_chunk_key(key) && key.size() >= schema::id_bytes + codec::chunk_suffix_bytes
                                     ? codec::row_key_of_chunk(key)
@@ -111,11 +112,17 @@ group_map::group_map(records_type records) : records_(std::move(records)) {
                       [](group_shard const& shard) { return std::tie(shard.family, shard.from, shard.hash_from); });
     check_shards();
 
-    for (std::uint32_t object = 1; object <= system_object_count; ++object)
+    for (std::uint32_t object = 1; object <= system_object_count; ++object) {
         add_root_span(storage::object_prefix(object));
+        if (object != schema::sagas_id) continue;
+        add_root_span(schema::saga_records_from());
+        if (object_rule const* const rule = rule_of(object)) add_spans(object, *rule);
+    }
     add_root_span(storage::object_prefix(schema::first_user_id));
     for (std::uint32_t const kind : {std::uint32_t{0}, codec::chunk_object_bit}) {
-        for (auto const& [object, rule] : objects_) add_spans(object | kind, rule);
+        for (auto const& [object, rule] : objects_) {
+            if (object != schema::sagas_id) add_spans(object | kind, rule);
+        }
     }
     spans_.push_back({spans_.back().to, {}});
 }
@@ -138,7 +145,7 @@ void group_map::check_shards() const {
             throw invalid_group_map("The group of shard " + std::to_string(shard.number) + " is not available.");
     }
     for (auto const& [object, rule] : objects_) {
-        if (object < schema::first_user_id || shards_of(rule.family).empty())
+        if ((object < schema::first_user_id && object != schema::sagas_id) || shards_of(rule.family).empty())
             throw invalid_group_map("Object " + std::to_string(object) + " has no shards.");
     }
 }

@@ -136,6 +136,7 @@ std::vector<key_transfer> map_change::transfers(group_map const& after) const {
         for (std::uint32_t const object : changed) {
             std::string const first = storage::object_prefix(object | kind), end = storage::object_end(object | kind);
             for (group_span const& next : after.spans_in(first, end)) {
+                if (next.rule == nullptr) continue;  // Sagas have no chunks, and their definitions stay in the root.
                 for (group_span const& old : base->spans_in(next.from, next.to)) {
                     std::string const& to = old.to.empty() ? next.to : std::min(old.to, next.to);
                     for (auto& [source, targets] : changed_owners(old, next))

@@ -141,13 +141,16 @@ enum class group_request_kind : std::uint8_t {
     mark,     ///< `mark_request`; an optional LSN
     waits,    ///< nothing; a vector of `lock_wait_edges`
     // These are served through `group_node::serve`.
-    changes,   ///< for moving shards
-    fragment,  ///< `piece_request`; `piece_reply`
-    status,    ///< for the rebalancer and the system views
-    archive,   ///< for the WAL archive
-    merge,     ///< for large transactions
-    watch,     ///< for concurrent index builds
-    stamps,    ///< the number of times for commits that write change feeds; the last of them
+    changes,      ///< for moving shards
+    fragment,     ///< `piece_request`; `piece_reply`
+    status,       ///< for the rebalancer and the system views
+    archive,      ///< for the WAL archive
+    merge,        ///< for large transactions
+    watch,        ///< for concurrent index builds
+    stamps,       ///< the number of times for commits that write change feeds; the last of them
+    saga_keys,    ///< a `key_range` and the size of a page; `row_page`
+    saga_locks,   ///< nothing; the set of locked records
+    saga_notice,  ///< the set of groups whose queues have new entries; nothing
 };
 
 struct group_request {

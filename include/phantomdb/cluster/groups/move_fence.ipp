@@ -109,7 +109,9 @@ void move_fence::write(group_id group, batch_writer const& writer) const {
 void move_fence::claim(group_id group) {
     bool was_claimed = false;
     commit(group, [&](move_transaction& transaction) { was_claimed |= !locked_token(transaction, group).empty(); });
-    if (was_claimed) sweep(group, {storage::object_prefix(schema::first_user_id), {}});
+    if (!was_claimed) return;
+    sweep(group, {schema::saga_records_from(), schema::saga_records_to()});
+    sweep(group, {storage::object_prefix(schema::first_user_id), {}});
 }
 
 void move_fence::release(group_id group, std::vector<key_range> const& ranges) {

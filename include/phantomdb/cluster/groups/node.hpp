@@ -7,6 +7,7 @@
 ///     oracle                    issues the times of snapshots, on the root group's leader
 ///     snapshot_reports          tells replicas which past states are still read
 ///     deadlock_detector         finds cycles of lock waits that pass through several groups
+///     saga_groups               lets the workers of sagas read the queues in all groups
 ///
 /// None of them has threads, clocks or sockets of its own, so a simulation runs the same code.
 /// docs/internals/groups.md describes the protocol.
@@ -36,6 +37,7 @@ namespace phantomdb::cluster {
 
 class deadlock_detector;
 class estimate_cache;
+class saga_groups;
 class snapshot_reports;
 class time_source;
 class two_phase_commits;
@@ -147,6 +149,7 @@ public:
     two_phase_commits& commits() const { return *commits_; }
     snapshot_reports& reports() const { return *reports_; }
     estimate_cache& estimates() const { return *estimates_; }
+    saga_groups& sagas() const { return *sagas_; }
     /// Returns the LSN of this node's last commit of a key, or of one with the same hash.
     std::atomic<storage::lsn_type>& last_commit_of(group_id group, std::string_view key);
 
@@ -190,6 +193,7 @@ private:
     std::unique_ptr<snapshot_reports> const reports_;
     std::unique_ptr<deadlock_detector> const deadlocks_;
     std::unique_ptr<estimate_cache> const estimates_;
+    std::unique_ptr<saga_groups> const sagas_;
 };
 
 }  // namespace phantomdb::cluster

@@ -9,6 +9,7 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
 #include <phantomdb/cluster/groups/row_watch.hpp>
+#include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/groups/snapshot_reports.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
@@ -54,7 +55,8 @@ group_node::group_node(call_surroundings& around, raft::node_id self, std::uint6
       commits_(std::make_unique<two_phase_commits>(*this)),
       reports_(std::make_unique<snapshot_reports>(*this)),
       deadlocks_(std::make_unique<deadlock_detector>(*this)),
-      estimates_(std::make_unique<estimate_cache>(*this)) {
+      estimates_(std::make_unique<estimate_cache>(*this)),
+      sagas_(std::make_unique<saga_groups>(*this)) {
     replicas_[root_group] = root_;
     add_handlers();
 }

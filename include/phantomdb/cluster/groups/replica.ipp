@@ -7,6 +7,7 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
+#include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/codec/archive.hpp>
 
 #include <algorithm>
@@ -48,6 +49,7 @@ void group_replica::applied(std::span<storage::logged_batch const> batches) {
     auto const map = group_ == root_group ? node_.map() : nullptr;
     auto const commits = history_.applied(batches, shard().stored());
     watch_->applied(commits, history_.position());
+    if (leading_term() != 0) node_.sagas().applied(group_, commits);
     if (group_ != root_group) {
         for (mvcc::queued_commit const& commit : commits) node_.root().shard().changes().count(*commit.batch);
         if (mvcc::feed_clock& readers = node_.root().shard().feed(); readers.is_awaited())

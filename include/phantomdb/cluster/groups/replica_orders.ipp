@@ -62,7 +62,7 @@ void await_earlier_writers(group_history const& history, storage::write_batch co
 
     std::vector<wanted_keys> written(1);
     auto const on_key = [&](std::string_view key, auto&&...) {
-        if (is_user_key(key) || is_row_version(key)) written.front().keys.emplace_back(key);
+        if (is_placeable(key) || is_row_version(key)) written.front().keys.emplace_back(key);
     };
     auto const on_span = [&](std::string_view from, std::string_view to) {
         written.push_back({{}, key_range(from, to)});

@@ -181,7 +181,8 @@ shard_planner::step shard_planner::place_table() const {
         }
         if (next.change.rules.empty()) continue;
         next.change.tables = {table.table};
-        next.text = "table " + std::to_string(table.table) + " is placed";
+        next.text = table.table == schema::sagas_id ? "the records of sagas are placed"
+                                                    : "table " + std::to_string(table.table) + " is placed";
         return next;
     }
     return std::nullopt;

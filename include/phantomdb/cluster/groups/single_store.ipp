@@ -17,14 +17,14 @@ namespace phantomdb::cluster {
 
 namespace {
 
-/// Reads the records of the system from one snapshot, and the tables, the indexes and the scattered records from another.
+/// Reads the records of the system from one snapshot, and the placeable and scattered keys from another.
 class records_and_tables final : public storage::routed_rows, private part_source<storage::database_snapshot> {
 public:
     records_and_tables(storage::database_snapshot records, storage::database_snapshot tables)
         : records_(std::move(records)), tables_(std::move(tables)) {}
 
     std::optional<storage::stored_value> get(std::string_view key) const override {
-        return (is_user_key(key) || is_scattered(key) ? tables_ : records_).get(key);
+        return (is_placeable(key) || is_scattered(key) ? tables_ : records_).get(key);
     }
     void get_many(std::span<std::string_view const> keys,
                   std::span<std::optional<storage::stored_value>> out) const override {
@@ -45,9 +45,14 @@ public:
 private:
     void enter(cursor_part<storage::database_snapshot>& part, bool is_forward, std::size_t) const override {
         // The ranges between these keys come from the two snapshots in turn.
-        std::array<std::string, 7> const borders{std::string(),    outcomes_from(),
-                                                 outcomes_to(),    table_feeds_from(),
-                                                 table_feeds_to(), storage::object_prefix(schema::first_user_id),
+        std::array<std::string, 9> const borders{std::string(),
+                                                 outcomes_from(),
+                                                 outcomes_to(),
+                                                 schema::saga_records_from(),
+                                                 schema::saga_records_to(),
+                                                 table_feeds_from(),
+                                                 table_feeds_to(),
+                                                 storage::object_prefix(schema::first_user_id),
                                                  std::string()};
         std::size_t range = borders.size() - 2;
         while (range > 0 && (is_forward ? part.from < borders[range] : !part.to.empty() && part.to <= borders[range]))

@@ -97,6 +97,7 @@ public:
     bool fix_time() const override;
     storage::database_snapshot as_single_store(storage::database_snapshot const& self) const override;
     std::vector<std::shared_ptr<mvcc::local_shard>> other_stores() const override;
+    mvcc::placed_sagas const* sagas() const override;
 
     std::optional<storage::stored_value> get(std::string_view key) const override;
     void get_many(std::span<std::string_view const> keys,

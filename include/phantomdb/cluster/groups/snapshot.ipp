@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/estimates.hpp>
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/split_row.hpp>
@@ -215,9 +216,18 @@ void group_snapshot::require_definition(std::uint32_t object) const {
         .with_hint("Run the transaction again.");
 }
 
+mvcc::placed_sagas const* group_snapshot::sagas() const {
+    return root_.get(object_rule_key(schema::sagas_id)) ? &node_.sagas() : nullptr;
+}
+
 bool group_snapshot::reads_root_directly(std::string_view key) const {
     if (is_user_key(key)) return false;
     if (!is_client_record(key)) return true;
+    if (storage::object_of(key) == schema::sagas_id && sagas() != nullptr) {
+        if (schema::is_saga_record(key)) return false;
+        // As with a table, the lock of a definition makes the root replica catch up.
+        if (mode_ == read_mode::newest) return true;
+    }
     if (mode_ == read_mode::newest || mode_ == read_mode::attempt) return false;
     std::lock_guard const hold(mutex_);
     return has_read_root_directly_ = has_read_root_directly_ || time_ == 0;

@@ -200,7 +200,7 @@ bool staged_parts::add_records(divided_commit& commit) const {
 void hold_without_row_locks(mvcc::local_shard& shard, mvcc::commit_request request, mvcc::hold_request const& how) {
     mvcc::held_content content{request.batch.bytes(), {}, {}};
     shard.locks().for_each_held([&](std::uint64_t owner, std::string_view key, mvcc::lock_mode mode) {
-        if (owner != how.locks->id() || is_user_key(key)) return;
+        if (owner != how.locks->id() || is_placeable(key)) return;
         // Whoever locks a row first shares one of these two.
         bool const covers_rows = has_kind(key, group_key_kind::ownership) || has_kind(key, group_key_kind::unplaced);
         content.locks.emplace_back(key, covers_rows ? mvcc::lock_mode::update : mode);

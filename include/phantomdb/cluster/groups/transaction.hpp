@@ -38,6 +38,8 @@ public:
     // ---- group_transaction ----
 
     bool lock(owner_type& owner, std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait) override;
+    bool share_beside(owner_type& owner, std::string_view key, std::string_view neighbor,
+                      mvcc::lock_wait wait) override;
     void lock_free_ones(owner_type& owner, std::span<mvcc::lock_request const> wanted) override;
     bool defers_locks() const override { return attempt_.has_value(); }
     bool holds(owner_type const& owner, std::string_view key, mvcc::lock_mode mode) const override;
@@ -109,6 +111,7 @@ private:
     void add_key(owner_type const& owner, group_map const& map, group_id group, mvcc::lock_request request,
                  lock_order& order) const;
     bool lock_table(owner_type& owner, std::string_view key, mvcc::lock_mode mode, mvcc::lock_wait wait);
+    bool lock_saga_definition(owner_type& owner, mvcc::lock_request const& request, mvcc::lock_wait wait);
     bool lock_table_everywhere(owner_type& owner, mvcc::lock_request const& request, mvcc::lock_wait wait);
     group_id group_for_table(owner_type const& owner, std::uint32_t table) const;
     void await_move(std::optional<std::chrono::milliseconds>& until) const;

@@ -77,7 +77,8 @@ std::size_t distributed_transaction::locks(owner_type const& owner) const {
 }
 
 bool distributed_transaction::holds(owner_type const& owner, std::string_view key, mvcc::lock_mode mode) const {
-    if (!is_table_lock(key)) return holds_in(owner, node_.map()->group_of(key), key, mode);
+    if (!is_table_lock(key) && !schema::is_saga_definition(key))
+        return holds_in(owner, node_.map()->group_of(key), key, mode);
     if (owner.holds_in_root(key, mode)) return true;
     if (mode != mvcc::lock_mode::key_share) return false;
     return std::ranges::count(deferred_tables_, key) > 0 ||
@@ -213,7 +214,7 @@ void distributed_transaction::add_key(owner_type const& owner, group_map const& 
     if (group_shard const* const shard = map.shard_of(request.key)) {
         if (!holds_in(owner, group, ownership_key(shard->number), mvcc::lock_mode::key_share))
             order.claims.insert({shard->number, shard->generation});
-    } else if (is_user_key(request.key) && node_.is_active()) {
+    } else if (is_placeable(request.key) && node_.is_active()) {
         std::string key = unplaced_lock_key(storage::object_of(request.key));
         if (std::ranges::count(order.tables, key) == 0 && !owner.holds_in_root(key, mvcc::lock_mode::key_share))
             order.tables.push_back(std::move(key));
@@ -236,6 +237,7 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
         attempt_->locks.push_back({std::string(key), mode});
         return true;
     }
+    if (schema::is_saga_definition(key)) return lock_saga_definition(owner, {std::string(key), mode}, wait);
     if (is_outcome_key(key) && mode == mvcc::lock_mode::update) {
         group_id const group = owner.root_locks() > 0 ? root_group
                                : !runs_.empty()       ? runs_.back().first
@@ -362,7 +364,8 @@ bool distributed_transaction::lock_table_everywhere(owner_type& owner, mvcc::loc
         try {
             bool is_granted = lock_in(owner, root_group, request, wait).granted == 1;
             // Nobody places the table while it is locked in the root group.
-            if (is_granted && node_.map()->rule_of(locked_table(request.key)) == nullptr) return true;
+            if (is_granted && is_table_lock(request.key) && node_.map()->rule_of(locked_table(request.key)) == nullptr)
+                return true;
             if (is_granted)
                 lock_in(owner, root_group, {group_key(group_key_kind::group_list), mvcc::lock_mode::key_share},
                         mvcc::lock_wait::block);
@@ -375,8 +378,8 @@ bool distributed_transaction::lock_table_everywhere(owner_type& owner, mvcc::loc
                 order.wait = wait;
                 is_granted = order_locks(owner, group, order).granted == 1;
             }
-            if (is_granted) exclusive_tables_.insert(request.key);
-            else release_locks_since(owner, mark);
+            if (!is_granted) release_locks_since(owner, mark);
+            else if (is_table_lock(request.key)) exclusive_tables_.insert(request.key);
             return is_granted;
         } catch (error const& failure) {
             release_locks_since(owner, mark);
@@ -391,6 +394,34 @@ void distributed_transaction::take_table_locks(owner_type& owner) {
     lock_order order;
     order.tables = deferred_tables_;
     order_locks(owner, group_for_table(owner, locked_table(deferred_tables_.front())), order);
+}
+
+// ---- definitions of sagas ----
+
+bool distributed_transaction::lock_saga_definition(owner_type& owner, mvcc::lock_request const& request,
+                                                   mvcc::lock_wait wait) {
+    // The hand-over that places the records waits for all locks of sagas, so no holder may go on to wait for it.
+    if (node_.map()->rule_of(schema::sagas_id) == nullptr)
+        owner.lock(unplaced_lock_key(schema::sagas_id), mvcc::lock_mode::key_share);
+    if (request.mode != mvcc::lock_mode::key_share) return lock_table_everywhere(owner, request, wait);
+    return lock_in(owner, root_group, request, wait).granted == 1;
+}
+
+bool distributed_transaction::share_beside(owner_type& owner, std::string_view key, std::string_view neighbor,
+                                           mvcc::lock_wait wait) {
+    constexpr auto mode = mvcc::lock_mode::key_share;
+    if (holds(owner, key, mode)) return true;
+    group_id const group = node_.map()->group_of(neighbor);
+    if (group == root_group || attempt_) return lock(owner, key, mode, wait);
+    if (wait == mvcc::lock_wait::skip) {
+        // An exclusive request begins in the root group. From then on, the workers on its leader begin no more steps.
+        mvcc::local_shard& root = node_.root().shard();
+        mvcc::lock_owner probe(root.new_transaction_id());
+        bool const is_free = root.locks().acquire(probe, key, mode, wait);
+        root.locks().release_all(probe);
+        if (!is_free) return false;
+    }
+    return lock_in(owner, group, {std::string(key), mode}, wait).granted == 1;
 }
 
 // ---- reading ----

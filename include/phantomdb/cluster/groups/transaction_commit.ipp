@@ -192,7 +192,9 @@ storage::lsn_type distributed_transaction::commit(owner_type& owner, mvcc::own_w
     if (commit.hands_over()) node_.times().issue();
 
     bool const is_single = orders.size() == 1;
-    bool const awaits_outcomes = reads != nullptr || orders.contains(root_group) || staged_ != nullptr;
+    // A worker passes over a saga whose record is still locked.
+    bool const awaits_outcomes =
+        reads != nullptr || orders.contains(root_group) || staged_ != nullptr || commit.changes.writes_sagas;
     storage::lsn_type const lsn = orders.empty() ? 0 : commit_orders(owner, std::move(orders), awaits_outcomes);
     for (auto const& [group, part] : commit.parts) note_commit(group, part.batch, is_single ? lsn : 0);
     direct_writes_.clear();

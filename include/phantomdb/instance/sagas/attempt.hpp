@@ -3,7 +3,7 @@
 /// 1. Read record and definition as they are committed.
 /// 2. In the host's transaction, lock both without waiting, and make sure that they are still what was read.
 /// 3. Run the step, write the next record, commit. Step and record are durable together or not at all; in a cluster the commit is
-///    refused if another node has led since the transaction began.
+///    refused if another node has led the record's Raft group since the lock was taken.
 /// 4. After a failure, note it in a new transaction, but only if the record is still the same: a commit that reported an error may
 ///    have happened. What other transactions or the cluster have caused is a conflict, and no failure of the step.
 #pragma once

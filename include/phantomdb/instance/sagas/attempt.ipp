@@ -36,7 +36,7 @@ class step_attempt {
 public:
     step_attempt(data_directory::engine& parts, std::string const& record_key)
         : parts_(parts), record_key_(record_key), definition_key_(definition_key_of(record_key)) {
-        exec::sql_view const view = parts.view();
+        exec::sql_view const view = for_single_records(parts.view());
         auto one = read_record(view, record_key_);
         if (!one) return;
         auto saga = read_definition(view, definition_key_);
@@ -86,7 +86,7 @@ private:
 
     /// Nothing if the locks are held and all is as it was read.
     std::optional<attempt_outcome> obstacle(exec::sql_transaction& transaction) const {
-        if (!transaction.lock(definition_key_, mvcc::lock_mode::key_share, mvcc::lock_wait::skip))
+        if (!share_definition_of(transaction, record_key_, mvcc::lock_wait::skip))
             return attempt_outcome::definition_locked;
         if (!transaction.lock(record_key_, mvcc::lock_mode::update, mvcc::lock_wait::skip))
             return attempt_outcome::record_locked;

@@ -35,8 +35,8 @@ void require_span(std::int64_t span, std::int64_t least, char const* what) {
 }
 
 /// The definition as it is once nobody can change it.
-definition share_definition(exec::sql_transaction& transaction, definition const& known) {
-    transaction.lock(definition_key(known.database, known.name), mvcc::lock_mode::key_share);
+definition share_definition(exec::sql_transaction& transaction, definition const& known, std::string_view record_key) {
+    share_definition_of(transaction, record_key, mvcc::lock_wait::block);
     definition saga = find_definition(transaction.latest_view(), known.database, known.name);
     if (saga.owner == known.owner && saga.is_typed == known.is_typed) return saga;
     throw error(errc::serialization_failure, "saga " + in_quotes(saga.name) + " was replaced meanwhile")
@@ -152,7 +152,7 @@ record start(exec::sql_transaction& transaction, definition const& known, start_
     std::string const key = record_key(known, one.key);
     // First without the lock: a repeated start need not wait for a step that runs.
     if (auto earlier = read_record(transaction.latest_view(), key)) return *std::move(earlier);
-    definition const saga = share_definition(transaction, known);
+    definition const saga = share_definition(transaction, known, key);
     std::size_t const locks = transaction.locks();
     transaction.lock(key);
     if (auto earlier = read_record(transaction.latest_view(), key)) {
@@ -177,7 +177,7 @@ bool steer(exec::sql_transaction& transaction, definition const& known, std::str
         return one && may_see(*one) && order_applies(what, *one) ? one : std::nullopt;
     };
     if (!subject()) return false;
-    definition const saga = share_definition(transaction, known);
+    definition const saga = share_definition(transaction, known, place);
     transaction.lock(place);
     auto const before = subject();
     if (!before) return false;
@@ -203,7 +203,7 @@ std::optional<record> await_end(data_directory::engine& parts, std::string const
         steady_time(parts) + microseconds(std::clamp<std::int64_t>(timeout.value_or(longest_span), 0, longest_span));
     board::listener end_of_saga(parts, record_key);
     for (;;) {
-        auto one = read_record(parts.view(), record_key);
+        auto one = read_record(for_single_records(parts.view()), record_key);
         auto const left = end - steady_time(parts);
         if (!one || one->is_over() || left.count() <= 0) return one;
         end_of_saga.wait_for(std::min(left, longest_sleep));

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/mvcc/placed_sagas.hpp>
 #include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
 
@@ -118,6 +119,10 @@ struct queue_entry {
 };
 /// Calls `visit` with the entries of a queue, the earliest first, until it returns false.
 void each_queued(exec::sql_view const& view, std::string const& queue, function_ref<bool(queue_entry)> visit);
+/// Does the same in one Raft group, first for the unfinished sagas and then for the others. Returning false ends only
+/// one of the two passes.
+void each_queued(mvcc::placed_sagas const& placed, std::uint32_t group, std::string const& queue,
+                 function_ref<bool(queue_entry, bool is_over)> visit);
 /// The same with the keys and records of the sagas that are not over, and are due from `earliest` on. Those that are over cost nothing.
 void each_unfinished(exec::sql_view const& view, std::string const& queue, std::int64_t earliest,
                      function_ref<bool(std::string_view record_key, record const&)> visit,
@@ -128,8 +133,18 @@ std::optional<definition> read_definition(exec::sql_view const& view, std::strin
 std::optional<record> read_record(exec::sql_view const& view, std::string_view key);
 /// Those of one database, or of all.
 std::vector<definition> definitions_in(exec::sql_view const& view, std::optional<schema::object_id> database);
+bool has_definitions(exec::sql_view const& view);
 void each_record(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit);
 void each_unfinished(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit);
+
+/// Returns null unless several Raft groups store the records.
+mvcc::placed_sagas const* placement_of(exec::sql_view const& view);
+/// Returns false if a scan of the records would wait for a Raft group without a leader.
+bool are_records_reachable(exec::sql_view const& view);
+/// Returns `view`, or one in which reading a single record needs only its own Raft group.
+exec::sql_view for_single_records(exec::sql_view view);
+/// Keeps the definition of a record from changing. Returns and throws as `transaction::lock`.
+bool share_definition_of(exec::sql_transaction& transaction, std::string_view record_key, mvcc::lock_wait wait);
 
 // Who calls these has locked the key.
 

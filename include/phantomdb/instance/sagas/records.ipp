@@ -4,22 +4,19 @@
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/codec/key.hpp>
 #include <phantomdb/instance/sagas/records.hpp>
-#include <phantomdb/schema/store_keys.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
+#include <phantomdb/schema/saga_keys.hpp>
 
 namespace phantomdb::sagas {
 
 namespace {
 
-constexpr char definition_tag = 'd', record_tag = 's', queue_tag = 'q', expiry_tag = 'e';
-constexpr std::size_t name_offset = 2 * schema::id_bytes + 1, due_bytes = 8;
+constexpr char definition_tag = schema::saga_definition_tag, record_tag = schema::saga_record_tag,
+               queue_tag = schema::saga_queue_tag, expiry_tag = schema::saga_expiry_tag;
+constexpr std::size_t name_offset = 2 * schema::id_bytes + 1, due_bytes = schema::saga_due_bytes;
 
-std::string tagged(char tag) {
-    std::string key;
-    schema::append_id(key, schema::sagas_id);
-    return key + tag;
-}
 std::string tagged(char tag, schema::object_id database) {
-    std::string key = tagged(tag);
+    std::string key = schema::saga_prefix(tag);
     schema::append_id(key, database);
     return key;
 }
@@ -41,6 +38,12 @@ std::string queue_key(definition const& saga, record const& one) {
            record_key(saga, one.key);
 }
 
+queue_entry entry_of(std::string_view key, std::size_t prefix_bytes) {
+    std::uint64_t due = 0;
+    for (char const byte : key.substr(prefix_bytes, due_bytes)) due = due << 8 | static_cast<unsigned char>(byte);
+    return {static_cast<std::int64_t>(due), key.substr(prefix_bytes + due_bytes)};
+}
+
 /// Reads the entries under one tag of a queue.
 class queue_cursor {
 public:
@@ -57,11 +60,7 @@ public:
     void advance() {
         entry_.reset();
         storage::slice stored;
-        if (!scan_.next(stored)) return;
-        std::uint64_t due = 0;
-        for (char const byte : stored.key.substr(prefix_bytes_, due_bytes))
-            due = due << 8 | static_cast<unsigned char>(byte);
-        entry_ = {static_cast<std::int64_t>(due), stored.key.substr(prefix_bytes_ + due_bytes)};
+        if (scan_.next(stored)) entry_ = entry_of(stored.key, prefix_bytes_);
     }
 
 private:
@@ -78,6 +77,26 @@ void each_under(exec::sql_view const& view, std::string const& prefix, function_
     while (std::size_t const count = scan.next_chunk(chunk)) {
         for (std::size_t i = 0; i < count; ++i) {
             if (!visit(chunk[i])) return;
+        }
+    }
+}
+
+/// Visits the unfinished records of `entries` whose keys have `prefix`. Other nodes send them in batches.
+void visit_records(exec::sql_view const& view, queue_cursor& entries, std::string_view prefix, std::size_t most_entries,
+                   function_ref<bool(std::string_view record_key, record const&)> visit) {
+    std::size_t const batch_size = placement_of(view) != nullptr ? 128 : 1;
+    while (entries.entry() && most_entries > 0) {
+        std::vector<std::string> keys;
+        for (; entries.entry() && most_entries > 0 && keys.size() < batch_size; entries.advance(), --most_entries) {
+            if (entries.entry()->record_key.starts_with(prefix)) keys.emplace_back(entries.entry()->record_key);
+        }
+        if (keys.empty()) return;
+        std::vector<std::optional<storage::stored_value>> values(keys.size());
+        view.get_many(std::vector<std::string_view>(keys.begin(), keys.end()), values);
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            if (!values[i]) continue;
+            auto const saga = codec::unpack<record>(values[i]->value);
+            if (!saga.is_over() && !visit(keys[i], saga)) return;
         }
     }
 }
@@ -122,20 +141,24 @@ void each_queued(exec::sql_view const& view, std::string const& queue, function_
     }
 }
 
+void each_queued(mvcc::placed_sagas const& placed, std::uint32_t group, std::string const& queue,
+                 function_ref<bool(queue_entry, bool is_over)> visit) {
+    for (char const tag : {queue_tag, expiry_tag}) {
+        placed.scan_keys(group, with_tag(tag, queue),
+                         [&](std::string_view key) { return visit(entry_of(key, queue.size()), tag == expiry_tag); });
+    }
+}
+
 void each_unfinished(exec::sql_view const& view, std::string const& queue, std::int64_t earliest,
                      function_ref<bool(std::string_view record_key, record const&)> visit, std::size_t most_entries) {
-    for (queue_cursor work(view, queue, earliest); work.entry() && most_entries-- > 0; work.advance()) {
-        auto const one = read_record(view, work.entry()->record_key);
-        if (one && !one->is_over() && !visit(work.entry()->record_key, *one)) return;
-    }
+    queue_cursor entries(view, queue, earliest);
+    visit_records(view, entries, {}, most_entries, visit);
 }
 
 void each_unfinished(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit) {
     std::string const own = record_key(saga, {});  // sagas in SQL share their queue
-    for (queue_cursor work(view, queue_of(saga), 0); work.entry(); work.advance()) {
-        if (!work.entry()->record_key.starts_with(own)) continue;
-        if (auto const one = read_record(view, work.entry()->record_key); one && !one->is_over()) visit(*one);
-    }
+    queue_cursor entries(view, queue_of(saga), 0);
+    visit_records(view, entries, own, SIZE_MAX, [&](std::string_view, record const& one) { return visit(one), true; });
 }
 
 std::optional<definition> read_definition(exec::sql_view const& view, std::string_view key) {
@@ -150,11 +173,18 @@ std::optional<record> read_record(exec::sql_view const& view, std::string_view k
 
 std::vector<definition> definitions_in(exec::sql_view const& view, std::optional<schema::object_id> database) {
     std::vector<definition> all;
-    each_under(view, database ? tagged(definition_tag, *database) : tagged(definition_tag), [&](storage::slice entry) {
-        all.push_back(codec::unpack<definition>(entry.value));
-        return true;
-    });
+    each_under(view, database ? tagged(definition_tag, *database) : schema::saga_prefix(definition_tag),
+               [&](storage::slice entry) {
+                   all.push_back(codec::unpack<definition>(entry.value));
+                   return true;
+               });
     return all;
+}
+
+bool has_definitions(exec::sql_view const& view) {
+    bool has_any = false;
+    each_under(view, schema::saga_prefix(definition_tag), [&](storage::slice) { return !(has_any = true); });
+    return has_any;
 }
 
 void each_record(exec::sql_view const& view, definition const& saga, function_ref<void(record const&)> visit) {
@@ -162,6 +192,26 @@ void each_record(exec::sql_view const& view, definition const& saga, function_re
         visit(codec::unpack<record>(entry.value));
         return true;
     });
+}
+
+mvcc::placed_sagas const* placement_of(exec::sql_view const& view) {
+    mvcc::group_rows const* const rows = mvcc::group_rows::of(view.base());
+    return rows != nullptr ? rows->sagas() : nullptr;
+}
+
+bool are_records_reachable(exec::sql_view const& view) {
+    return placement_of(view) == nullptr || view.is_reachable(schema::saga_records_from(), schema::saga_records_to());
+}
+
+exec::sql_view for_single_records(exec::sql_view view) {
+    if (mvcc::placed_sagas const* const placed = placement_of(view)) return {placed->newest(), {}, nullptr};
+    return view;
+}
+
+bool share_definition_of(exec::sql_transaction& transaction, std::string_view record_key, mvcc::lock_wait wait) {
+    std::string const key = definition_key_of(record_key);
+    if (auto* const groups = transaction.groups()) return groups->share_beside(transaction, key, record_key, wait);
+    return transaction.lock(key, mvcc::lock_mode::key_share, wait);
 }
 
 void write_definition(exec::sql_transaction& transaction, definition const& saga) {

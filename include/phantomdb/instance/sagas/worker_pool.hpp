@@ -5,10 +5,12 @@
 /// 2. Threads are started by `wake`, and by a worker that leaves an entry behind which nobody would look at in time.
 /// 3. A thread without work ends after a second. The last one stays while entries are not due yet, asleep until the earliest.
 /// 4. A clock that was ahead, here or on a former leader, leaves entries in the future. A sweep finds them, and they are due at once.
+/// 5. If several Raft groups store the queue, the last thread of the root group's leader stays to read them.
 #pragma once
 
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/instance/sagas/attempt.hpp>
+#include <phantomdb/instance/sagas/group_queue.hpp>
 #include <phantomdb/instance/sagas/threads.hpp>
 
 #include <atomic>
@@ -66,7 +68,7 @@ private:
 
     // With `mutex_` held.
     /// Lets go of the mutex while it passes over the sagas of a definition, which may be many.
-    outlook look(std::int64_t now, std::unique_lock<std::mutex>& hold);
+    outlook look(std::int64_t now, bool leads, std::unique_lock<std::mutex>& hold);
     /// Step 4. Lets go of the mutex.
     void sweep(std::int64_t now, std::unique_lock<std::mutex>& hold);
     void call_worker();
@@ -92,6 +94,7 @@ private:
     std::map<std::string, std::int64_t, std::less<>> locked_;
     std::map<std::string, trouble, std::less<>> troubled_;
     std::set<std::string, std::less<>> misdated_;  ///< keys of the records that sweeps have found
+    group_queue group_queue_{queue_};
     std::int64_t next_sweep_ = 0, latest_time_ = 0;
     std::uint64_t swept_epoch_ = 0;
 };

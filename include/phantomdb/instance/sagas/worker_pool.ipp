@@ -77,7 +77,9 @@ void worker_pool::call_worker() {
     if (is_stopping_ || starting_ > 0 || living_ >= limit_) return;
     try {
         bool has_entries = false;
-        each_queued(parts_.view(), queue_, [&](queue_entry) { return !(has_entries = true); });
+        exec::sql_view const view = parts_.view();
+        if (placement_of(view) != nullptr) has_entries = parts_.host->epoch() != 0;  // The caller must not wait.
+        else each_queued(view, queue_, [&](queue_entry) { return !(has_entries = true); });
         if (!has_entries) return;
         workers_.remove_if([](worker& one) { return one.has_ended && (one.join(), true); });
         std::list<worker> fresh(1);
@@ -90,7 +92,7 @@ void worker_pool::call_worker() {
     }
 }
 
-worker_pool::outlook worker_pool::look(std::int64_t now, std::unique_lock<std::mutex>& hold) {
+worker_pool::outlook worker_pool::look(std::int64_t now, bool leads, std::unique_lock<std::mutex>& hold) {
     outlook found{{}, never};
     // Also where the clock has gone back since the pause began.
     auto const has_ended = [&](std::int64_t until) { return until <= now || until > now + trouble_pause; };
@@ -99,13 +101,21 @@ worker_pool::outlook worker_pool::look(std::int64_t now, std::unique_lock<std::m
     for (auto const& [key, until] : locked_) found.next = std::min(found.next, until);
     for (auto const& [key, pause] : troubled_) found.next = std::min(found.next, pause.until);
     auto const is_paused = [&](std::string_view key) { return locked_.contains(key) || troubled_.contains(key); };
+    auto const may_claim = [&](std::string_view key) {
+        return !claims_.contains(key) && !is_paused(key) && !is_paused(definition_key_of(key));
+    };
     for (std::string const& key : misdated_) {
-        if (claims_.contains(key) || is_paused(key) || is_paused(definition_key_of(key))) continue;
-        return {key, now};
+        if (may_claim(key)) return {key, now};
     }
     std::string paused_definition;
     try {
         exec::sql_view const view = parts_.view();
+        if (mvcc::placed_sagas const* const placed = placement_of(view)) {
+            if (!leads) return {{}, parts_.host->epoch() != 0 ? now + new_leader_pause : never};
+            found.claim = group_queue_.take(*placed, now, hold, may_claim);
+            found.next = std::min(found.next, group_queue_.next_time(*placed, now));
+            return found;
+        }
         // Started on a node whose clock is ahead.
         auto const is_misdated = [&](std::string_view key) {
             auto const one = read_record(view, key);
@@ -140,10 +150,12 @@ void worker_pool::sweep(std::int64_t now, std::unique_lock<std::mutex>& hold) {
     hold.unlock();
     std::set<std::string, std::less<>> keys;
     try {
-        each_unfinished(parts_.view(), queue_, now + 1, [&](std::string_view key, record const& one) {
+        auto const collect = [&](std::string_view key, record const& one) {
             if (one.is_due(now)) keys.emplace(key);
             return !is_stopping_;
-        });
+        };
+        if (exec::sql_view const view = parts_.view(); are_records_reachable(view))
+            each_unfinished(view, queue_, now + 1, collect);
     } catch (std::exception const&) {  // the store cannot be read now
     }
     hold.lock();
@@ -169,7 +181,7 @@ void worker_pool::serve(worker& self) {
             continue;
         }
         bool const is_idle = now - busy_at >= idle_life || now < busy_at;
-        outlook next = look(now, hold);
+        outlook next = look(now, leads, hold);
         if (!leads && !next.claim.empty()) next = {{}, now + (is_idle ? one_second : new_leader_pause)};
 
         if (!next.claim.empty()) {

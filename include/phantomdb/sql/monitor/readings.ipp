@@ -39,6 +39,9 @@ saga_census count_sagas(data_directory::engine& parts) {
     saga_census census;
     try {
         exec::sql_view const view = parts.view();
+        // Every node would otherwise read all Raft groups every second.
+        if (sagas::placement_of(view) != nullptr && parts.host->epoch() == 0) return census;
+        if (!sagas::are_records_reachable(view)) return census;
         std::int64_t const now = parts.clock();
         std::map<std::string, std::string> names;  // by the definition's key
         std::set<std::string> queues;

@@ -18,7 +18,7 @@ exec::sql_view view_of_sagas(session_context& session) {
 
 /// What a saga that is not over, and that no worker has, waits for.
 char const* awaited_by_saga(session_context& session, sagas::definition const& saga, sagas::record const& one,
-                            std::size_t workers) {
+                            std::size_t workers, std::set<std::string> const& locked_in_groups) {
     if (session.shared.replica && !session.shared.replica->takes_writes()) return "the leader";
     if (workers == 0) return saga.is_typed ? "a program" : "phantomdb.saga_workers";
     if (!one.is_due(session.clock())) return "the next try";
@@ -32,7 +32,8 @@ char const* awaited_by_saga(session_context& session, sagas::definition const& s
         return taken;
     };
     std::string const key = sagas::record_key(saga, one.key);
-    return is_free(key) && is_free(sagas::definition_key_of(key)) ? "a worker" : "a transaction";
+    return !locked_in_groups.contains(key) && is_free(key) && is_free(sagas::definition_key_of(key)) ? "a worker"
+                                                                                                     : "a transaction";
 }
 
 void fill_sagas(system_rows& rows) {
@@ -41,6 +42,9 @@ void fill_sagas(system_rows& rows) {
     auto const running = board.running();
     auto const troubles = board.troubles();
     exec::sql_view const view = view_of_sagas(session);
+    mvcc::placed_sagas const* const placed = sagas::placement_of(view);
+    bool const asks_groups = placed != nullptr && session.shared.replica->takes_writes();
+    auto const locked_in_groups = asks_groups ? placed->locked_records() : std::set<std::string>();
     auto const text = [](std::string_view some) { return some.empty() ? nullable_datum() : datum{some}; };
     auto const number = [](std::int64_t some) { return some == 0 ? nullable_datum() : datum{some}; };
     for (sagas::definition const& saga : sagas::definitions_in(view, session.database)) {
@@ -57,7 +61,7 @@ void fill_sagas(system_rows& rows) {
             char const* const awaited = !is_open                  ? ""
                                         : worker != running.end() ? "its step"
                                         : cause                   ? "a repair"
-                                                                  : awaited_by_saga(session, saga, one, workers);
+                                                : awaited_by_saga(session, saga, one, workers, locked_in_groups);
             bool const is_step_open = one.status == sagas::phase::running || one.is_in_doubt;
             rows.add(saga.name, one.key, name_of(one.status), text(is_open ? one.path.back() : std::string_view()),
                      one.path.size() - (is_step_open ? 1 : 0), text(awaited), one.attempts,

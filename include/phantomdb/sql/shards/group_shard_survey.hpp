@@ -32,7 +32,7 @@ public:
           map_(own_group_map(rows.session.core())) {
         if (!map_->objects().empty()) objects_ = stored_objects(rows.catalog);
         for (auto const& [id, rule] : map_->objects()) {
-            if (objects_.contains(id)) members_[rule.family].push_back(id);
+            if (objects_.contains(id) || id == schema::sagas_id) members_[rule.family].push_back(id);
         }
     }
 
@@ -57,6 +57,7 @@ public:
             if (members == members_.end()) continue;  // This transaction has dropped them, or does not know them yet.
             schema::object_id const first = members->second.front();
             auto const bound = [&](std::string const& home) {
+                if (first == schema::sagas_id) return std::string("phantom.sagas");
                 return labels_.bound(objects_.at(first), home_parts(first), home);
             };
             auto const size = sizes[shard.number];
@@ -72,6 +73,7 @@ public:
 
     void add_spans() {
         for (auto const& [family, members] : members_) {
+            if (family == schema::sagas_id) continue;
             for (schema::object_id const id : members) {
                 stored_object const& object = objects_.at(id);
                 if (!rows_.is_here(object.table->schema) || !labels_.may_read(object)) continue;
@@ -194,7 +196,8 @@ private:
                 add_estimates(span, sizes);
         };
         add(id);
-        if (id == objects_.at(id).table->id && node_.root().shard().stored().get(codec::split_rows_key))
+        if (objects_.contains(id) && id == objects_.at(id).table->id &&
+            node_.root().shard().stored().get(codec::split_rows_key))
             add(id | codec::chunk_object_bit);
         return sizes;
     }

@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/group_plan.hpp>
 #include <phantomdb/cluster/groups/mover.hpp>
+#include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
 #include <phantomdb/sql/shards/group_placer.hpp>
@@ -46,6 +47,7 @@ public:
         finish_conversion();
         storage::lsn_type const position = node_.root().history().position();  // It comes before the catalog.
         follow_catalog();
+        follow_sagas();
         mark_everywhere_tables();
         if (clock::now() >= period_end_) end_period();
         has_news_ |= expire(blocked_until_, picture_.blocked_families);
@@ -116,6 +118,17 @@ private:
         picture_.regions = region_homes(*map);
         picture_.map = map;
         catalog_version_ = catalog->version();
+        has_news_ = true;
+    }
+
+    /// The records of sagas are placed like a hashed table, unless that would leave them a single replica.
+    void follow_sagas() {
+        constexpr std::uint32_t id = schema::sagas_id;
+        bool const is_wanted = picture_.map->rule_of(id) != nullptr ||
+                               (picture_.copies > 1 && sagas::has_definitions(shared_.engine.view()));
+        if (is_wanted == (!picture_.tables.empty() && picture_.tables.back().table == id)) return;
+        if (is_wanted) picture_.tables.push_back({.table = id, .rules = {{id, {id, {}}}}, .is_hashed = true});
+        else picture_.tables.pop_back();
         has_news_ = true;
     }
 

@@ -29,7 +29,7 @@ void add_measured_ranges(cluster::group_map const& map, std::uint32_t object, cl
         std::string const from = storage::object_prefix(prefix), to = storage::object_end(prefix);
         if (shard == nullptr) request.ranges.emplace_back(from, to);
         for (cluster::group_span const& span : map.spans_in(from, to)) {
-            if (shard != nullptr && span.shards.front().from == shard->from)
+            if (shard != nullptr && !span.shards.empty() && span.shards.front().from == shard->from)
                 request.ranges.emplace_back(span.from, span.to);
         }
     }

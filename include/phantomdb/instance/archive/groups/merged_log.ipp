@@ -41,7 +41,7 @@ merged_log::merged_log(std::string folder, backup_origin const& backup,
 }
 
 bool merged_log::owns(group_id group, std::string_view key) const {
-    if (cluster::is_user_key(key)) return map_->group_of(key) == group;
+    if (cluster::is_placeable(key)) return map_->group_of(key) == group;
     if (group != cluster::root_group) return false;
     switch (storage::object_of(key)) {
         case schema::lock_names_id:
