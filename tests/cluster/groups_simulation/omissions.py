@@ -41,20 +41,12 @@ OMISSIONS: dict[str, list[Edit]] = {
         replace("oracle.ipp", "node_.root().close_below(time, epoch)",
                 "OMIT ? node_.root().history().position() : node_.root().close_below(time, epoch)")],
     "snapshot_from_own_clock": [
-        replace("snapshot.ipp", "issued_time const issued = node_.times().issue();",
+        replace("snapshot.ipp", "issued_time const issued = node_.times().issue_shared();",
                 "if (OMIT) node_.time().raise(std::max(node_.time().now() + 1, node_.root().shard().wall_time()));"
                 "issued_time const issued ="
-                " OMIT ? issued_time{node_.time().now(), node_.root().history().position()} : node_.times().issue();")],
-    # Snapshots share no requests. This makes them take an answer that has only just arrived, which is just as old.
+                " OMIT ? issued_time{node_.time().now(), node_.root().history().position()} : node_.times().issue_shared();")],
     "joins_request_in_flight": [
-        replace("oracle.ipp", "++node_.counters().times;",
-                "if (OMIT && next_row_ != 0 && period_start_ == node_.around().now()) return {next_row_, row_end_};"
-                "if (OMIT) {"
-                " auto const answer ="
-                "  codec::unpack<issued_time>(node_.ask(root_group, group_request_kind::time, codec::pack(count)));"
-                " period_start_ = node_.around().now(), next_row_ = answer.time, row_end_ = answer.barrier;"
-                " return answer; }"
-                "++node_.counters().times;")],
+        replace("oracle.ipp", "first_usable = last_sent_ + 1;", "first_usable = last_sent_ + (OMIT && last_ended_ < last_sent_ ? 0 : 1);")],
     # One oracle has issued every time that a session can name. The nearest omission is not to go above those times.
     "session_forgets_its_time": [replace("oracle.ipp", "of_feeds) + count", "of_feeds) + (OMIT ? 0 : count)")],
 

@@ -14,6 +14,41 @@ issued_time time_source::issue(std::uint64_t count, mvcc::interrupt const* cance
     return codec::unpack<issued_time>(node_.ask(root_group, group_request_kind::time, codec::pack(count), cancel));
 }
 
+issued_time time_source::issue_shared() {
+    // A distant oracle must not cost two round trips, and a caller must notice by itself that there is no oracle.
+    constexpr std::chrono::milliseconds longest_delay{10}, longest_wait{250};
+    std::unique_lock hold(shared_mutex_);
+    std::uint64_t const first_usable = last_sent_ + 1;
+    auto const wait = [&](std::uint64_t request, std::chrono::milliseconds limit) {
+        if (last_ended_ < request)
+            node_.around().wait(hold, shared_changed_, [&] { return last_ended_ >= request; }, limit);
+    };
+    wait(first_usable - 1, longest_delay);
+    if (last_sent_ >= first_usable) wait(first_usable, longest_wait);
+    if (last_answered_ >= first_usable) return last_answer_;
+
+    std::uint64_t const request = ++last_sent_;
+    auto const end_request = [&] {
+        hold.lock();
+        last_ended_ = std::max(last_ended_, request);
+        shared_changed_.notify_all();
+    };
+    hold.unlock();
+    issued_time answer;
+    try {
+        answer = issue();
+    } catch (...) {
+        end_request();
+        throw;
+    }
+    end_request();
+    if (request > last_answered_) {
+        last_answered_ = request;
+        last_answer_ = answer;
+    }
+    return answer;
+}
+
 issued_time time_source::issue_here(std::uint64_t count) {
     std::uint64_t const epoch = node_.root().require_leader();
     group_time const time = advance(count, epoch);

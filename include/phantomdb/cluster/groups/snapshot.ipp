@@ -102,7 +102,7 @@ bool group_snapshot::fix_time() const {
     for (int attempt = 1; time() == 0; ++attempt) {
         if (attempt > most_attempts) throw group_node::no_leader(root_group);
         entry_.await_time();
-        issued_time const issued = node_.times().issue();
+        issued_time const issued = node_.times().issue_shared();
         node_.await_root(issued.barrier);
         group_history const& history = node_.root().history();
         // A Raft snapshot may replace the states of the root replica at any moment.
