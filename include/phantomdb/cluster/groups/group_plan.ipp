@@ -117,7 +117,8 @@ private:
     static void forget_former_members(group_record& record, group_facts const& facts) {
         if (!facts.actual) return;
         std::erase_if(record.replicas, [&](auto const& replica) {
-            return !record.voters.contains(replica.first) && !facts.actual->members.contains(replica.first);
+            return !record.voters.contains(replica.first) && !facts.actual->members.contains(replica.first) &&
+                   !facts.retained.contains(replica.first);
         });
     }
 

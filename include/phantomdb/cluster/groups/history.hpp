@@ -83,6 +83,8 @@ public:
     // ---- states ----
 
     storage::lsn_type position() const;
+    /// Returns whether all entries below `time` are known to be applied, because a later one is.
+    bool has_passed(group_time time) const;
     /// Returns the position from which on this process has seen every entry.
     storage::lsn_type first_position() const;
     /// Waits up to `limit` for the position, or until `gives_up`. Returns whether it was reached.

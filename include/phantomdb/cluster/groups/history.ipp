@@ -201,6 +201,11 @@ storage::lsn_type group_history::position() const {
     return position_;
 }
 
+bool group_history::has_passed(group_time time) const {
+    std::lock_guard const hold(mutex_);
+    return entry_time_ >= time;
+}
+
 storage::lsn_type group_history::first_position() const {
     std::lock_guard const hold(mutex_);
     return first_position_;

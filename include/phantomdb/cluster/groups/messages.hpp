@@ -191,6 +191,8 @@ struct read_point {
     /// The first read leaves this out, and goes to the leader. Later ones repeat `read_result::barrier`, and any replica
     /// that has applied so much can serve them. At `newest_time`, it is the position itself.
     std::optional<storage::lsn_type> barrier;
+    /// With this barrier, a replica serves the read if it has applied an entry whose time is `time` or more.
+    static constexpr storage::lsn_type any_later_entry = ~storage::lsn_type{0};
     /// At `newest_time`, the leader need not prove its leadership in this epoch, or with `any_epoch` in any.
     std::uint64_t trusted_epoch = 0;
     static constexpr std::uint64_t any_epoch = ~std::uint64_t{0};

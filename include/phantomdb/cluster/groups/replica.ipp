@@ -140,6 +140,8 @@ opened_moment group_replica::open(read_point const& point) {
     std::optional<group_moment> moment;
     if (point.barrier) {
         opened.barrier = *point.barrier;
+        if (opened.barrier == read_point::any_later_entry && history_.has_passed(point.time))
+            opened.barrier = history_.position();
         if (history_.position() < opened.barrier) throw not_served_here();
         moment = point.time == newest_time ? history_.at_position(opened.barrier) : history_.at_time(point.time);
     } else {

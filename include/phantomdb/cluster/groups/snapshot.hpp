@@ -172,6 +172,8 @@ private:
     std::vector<read_result> read_all(request_list& requests) const;
     read_result read_in(group_id group, read_request& request) const;
     read_result read_remotely(group_id group, read_request& request, shared_binding const& known) const;
+    /// Returns nothing if no replica has the state.
+    std::optional<read_result> ask_replicas(group_id group, read_request const& request) const;
     /// Returns false if another thread has bound the group elsewhere, so that the read must be repeated.
     bool accept(group_id group, read_request const& request, read_result const& result) const;
     void refuse_outdated(group_id group, read_result const& result) const;

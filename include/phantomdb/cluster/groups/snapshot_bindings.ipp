@@ -71,24 +71,37 @@ read_result group_snapshot::read_in(group_id group, read_request& request) const
 
 read_result group_snapshot::read_remotely(group_id group, read_request& request, shared_binding const& known) const {
     request.point = point_of(group, known);
-    std::string const body = codec::pack(request);
+    if (auto result = known != nullptr ? ask_replicas(group, request) : std::nullopt) return *std::move(result);
+    try {
+        return codec::unpack<read_result>(node_.ask(group, group_request_kind::read, codec::pack(request)));
+    } catch (error const& failure) {
+        if (failure.code != errc::serialization_failure || request.point.time == newest_time) throw;
+        // The leader has joined or restarted since the snapshot's time.
+        request.point.barrier = read_point::any_later_entry;
+        if (auto result = ask_replicas(group, request)) return *std::move(result);
+        throw;
+    }
+}
+
+std::optional<read_result> group_snapshot::ask_replicas(group_id group, read_request const& request) const {
     auto const map = node_.map();
-    if (auto const record = map->groups().find(group); known != nullptr && record != map->groups().end()) {
-        std::vector<raft::node_id> nodes;
-        for (auto const& [replica, node] : record->second.replicas) {
-            if (node != node_.self()) nodes.push_back(node);
-        }
-        std::ranges::partition(nodes, [leader = node_.leader_of(group)](raft::node_id node) { return node == leader; });
-        for (raft::node_id const node : nodes) {
-            try {
-                pending_call call = node_.send(node, group, group_request_kind::read, body);
-                if (auto const reply = node_.await(call, nullptr)) return codec::unpack<read_result>(*reply);
-            } catch (error const& failure) {
-                if (failure.code != errc::serialization_failure) throw;  // Another replica may still have the state.
-            }
+    auto const record = map->groups().find(group);
+    if (record == map->groups().end()) return std::nullopt;
+    std::vector<raft::node_id> nodes;
+    for (auto const& [replica, node] : record->second.replicas) {
+        if (node != node_.self() || request.point.barrier == read_point::any_later_entry) nodes.push_back(node);
+    }
+    std::ranges::partition(nodes, [leader = node_.leader_of(group)](raft::node_id node) { return node == leader; });
+    std::string const body = codec::pack(request);
+    for (raft::node_id const node : nodes) {
+        try {
+            pending_call call = node_.send(node, group, group_request_kind::read, body);
+            if (auto const reply = node_.await(call, nullptr)) return codec::unpack<read_result>(*reply);
+        } catch (error const& failure) {
+            if (failure.code != errc::serialization_failure) throw;  // Another replica may still have the state.
         }
     }
-    return codec::unpack<read_result>(node_.ask(group, group_request_kind::read, body));
+    return std::nullopt;
 }
 
 bool group_snapshot::accept(group_id group, read_request const& request, read_result const& result) const {
@@ -192,7 +205,7 @@ group_snapshot::shared_binding group_snapshot::bind_locally(group_id group, read
     } catch (not_served_here const&) {
         return known;
     } catch (error const& failure) {
-        if (failure.code != errc::serialization_failure || known == nullptr) throw;
+        if (failure.code != errc::serialization_failure) throw;
         return known;
     }
 }

@@ -54,7 +54,8 @@ public:
     /// Takes a node's report on the root group's leader. Returns nothing until all nodes have had time to report.
     std::optional<snapshot_needs> merge(node_needs report);
     /// Returns false, on the root group's leader, once no node has a snapshot that reads the group as it was before `time`.
-    bool may_read(group_id group, group_time time);
+    /// Without `group`, only snapshots that have a time count.
+    bool may_read(std::optional<group_id> group, group_time time);
 
 private:
     using milliseconds = std::chrono::milliseconds;

@@ -119,7 +119,7 @@ std::optional<snapshot_needs> snapshot_reports::merge(node_needs report) {
     return all;
 }
 
-bool snapshot_reports::may_read(group_id group, group_time time) {
+bool snapshot_reports::may_read(std::optional<group_id> group, group_time time) {
     std::uint64_t const epoch = node_.root().shard().epoch();
     std::lock_guard const hold(mutex_);
     if (epoch != epoch_ || node_.around().now() - leads_since_ < 2 * node_.limits().request_silence) return true;

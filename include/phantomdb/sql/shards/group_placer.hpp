@@ -44,6 +44,7 @@ private:
                                                      std::set<raft::node_id> const& leaving);
     void add_demand(cluster::groups_state& picture, cluster::group_map const& map, placement_demand const& demand);
     void add_facts(cluster::groups_state& picture, cluster::group_map const& map, cluster::group_picture const& root);
+    void retain_read_replicas(cluster::groups_state& picture, cluster::group_picture const& root);
     bool is_unused(cluster::group_id group);
     bool may_start_groups(cluster::group_picture const& root) const;
     void commit(cluster::group_records const& before, cluster::group_records const& after);
@@ -54,6 +55,8 @@ private:
     std::set<cluster::group_id> retired_;
     std::map<raft::node_id, clock::time_point> heard_at_;
     std::map<cluster::group_id, emptying> emptied_;
+    // By group and Raft ID: the voter has the states of all snapshots from this time on.
+    std::map<std::pair<cluster::group_id, raft::node_id>, cluster::group_time> votes_since_;
     replica_reports reports_;
     cluster::group_records reported_for_;  // The reports were gathered after these records were committed.
     clock::time_point reported_at_, may_change_ready_at_;

@@ -82,6 +82,7 @@ bool group_placer::round(cluster::group_picture const& root) {
         static_cast<cluster::group_id>(cluster::stored_number(shared_.shard->stored(), cluster::last_group_key()));
     picture.may_change_ready = clock::now() >= may_change_ready_at_;
     add_facts(picture, *map, root);
+    retain_read_replicas(picture, root);
 
     cluster::group_records const planned = picture == at_rest_ ? map->groups() : cluster::plan_groups(picture);
     bool const has_changes = planned != map->groups();
@@ -193,6 +194,32 @@ void group_placer::add_facts(cluster::groups_state& picture, cluster::group_map 
         if ((!record.is_surplus && !is_lost) || !is_unused(group)) continue;
         facts.is_unused = is_lost || !record.is_ready ||
                           (facts.has_leader && !keeps_commit_records(shared_.replicated->groups(), group));
+    }
+}
+
+/// A new replica begins with a Raft snapshot, which has no earlier states. So the replicas that leave a group stay for as
+/// long as a snapshot is open that is older than all its voters.
+void group_placer::retain_read_replicas(cluster::groups_state& picture, cluster::group_picture const& root) {
+    cluster::group_node& node = shared_.replicated->groups();
+    std::erase_if(votes_since_, [&](auto const& entry) {
+        auto const record = picture.groups.find(entry.first.first);
+        return record == picture.groups.end() || !record->second.voters.contains(entry.first.second);
+    });
+    std::optional<cluster::group_time> now;
+    for (auto const& [group, record] : picture.groups) {
+        cluster::group_facts& facts = picture.facts[group];
+        if (!facts.actual) continue;
+        cluster::group_time oldest = cluster::newest_time;
+        for (raft::node_id const id : record.voters) {
+            if (!facts.actual->voters.contains(id)) continue;
+            if (!now && !votes_since_.contains({group, id})) now = node.times().issue().time;
+            oldest = std::min(oldest, votes_since_.try_emplace({group, id}, now.value_or(0)).first->second);
+        }
+        for (auto const& [id, host] : record.replicas) {
+            bool const is_running = root.find(host) != nullptr && root.find(host)->is_heard && !facts.lost.contains(id);
+            if (is_running && !record.voters.contains(id) && node.reports().may_read(std::nullopt, oldest))
+                facts.retained.insert(id);
+        }
     }
 }
 
