@@ -152,6 +152,9 @@ public:
     saga_groups& sagas() const { return *sagas_; }
     /// Returns the LSN of this node's last commit of a key, or of one with the same hash.
     std::atomic<storage::lsn_type>& last_commit_of(group_id group, std::string_view key);
+    /// Returns a position that covers this node's commits and prepares in a group other than the root.
+    storage::lsn_type own_position_in(group_id group) const;
+    void raise_own_position(group_id group, storage::lsn_type position);
 
 private:
     friend class group_replica;
@@ -182,6 +185,7 @@ private:
     std::set<raft::node_id> members_;
     std::map<group_id, std::pair<raft::node_id, raft::term_number>> leaders_;
     std::map<group_id, milliseconds> announced_at_;
+    std::map<group_id, storage::lsn_type> own_positions_;
     std::map<group_id, std::unique_ptr<group_route>> routes_;
     std::map<group_id, std::shared_ptr<group_replica>> replicas_;
     std::map<group_request_kind, request_handler> handlers_;

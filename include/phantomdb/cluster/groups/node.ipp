@@ -331,6 +331,18 @@ std::atomic<storage::lsn_type>& group_node::last_commit_of(group_id group, std::
     return last_commits_[(codec::hash64(key) + group) % last_commits_.size()];
 }
 
+storage::lsn_type group_node::own_position_in(group_id group) const {
+    std::lock_guard const hold(mutex_);
+    auto const entry = own_positions_.find(group);
+    return entry != own_positions_.end() ? entry->second : 0;
+}
+
+void group_node::raise_own_position(group_id group, storage::lsn_type position) {
+    std::lock_guard const hold(mutex_);
+    storage::lsn_type& known = own_positions_[group];
+    known = std::max(known, position);
+}
+
 // ---- requests ----
 
 error group_node::no_leader(group_id group) {

@@ -221,7 +221,7 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
     if (!order.participants.empty()) {
         // A prepare can arrive twice, and the first one then has the locks.
         if (auto const record = stored_record(order.id); record && record->state != commit_state::aborted)
-            return {order_status::done, record->time, 0};
+            return {order_status::done, record->time, shard().stored().lsn()};
     }
     require_time(caller.epoch);
     // A commit waits for its shards, because the root group shows a new map before the hand-over frees their locks.
@@ -301,7 +301,7 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
 
     auto const vote = stored_record(order.id);
     if (!vote || vote->state == commit_state::aborted) throw refusal();
-    return {order_status::done, vote->time, 0};
+    return {order_status::done, vote->time, shard().stored().lsn()};
 }
 
 std::optional<commit_record> group_replica::stored_record(commit_id id) const {

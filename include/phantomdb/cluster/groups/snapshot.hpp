@@ -77,6 +77,11 @@ public:
     void prefer_root_snapshot() const { prefers_root_ = true; }
     /// Reads this node's replicas as they are, which may show only a part of a transaction.
     void read_own_replicas() const;
+    /// Does the same if one group owns all keys of `objects`, and this node's replica of it agrees with the root
+    /// snapshot. The caller may then read only these objects, and tables that are marked as placed everywhere.
+    bool read_own_replica_of(std::set<std::uint32_t> const& objects) const;
+    /// Makes a snapshot of one group read this node's replica as it is, if there is one.
+    void prefer_own_replica() const { prefers_own_replica_ = true; }
 
     /// Returns whether it has a time, or has read a group without one.
     bool is_bound() const;
@@ -190,7 +195,7 @@ private:
 
     // These are set before the first read.
     mutable read_mode mode_ = read_mode::at_time;
-    mutable bool prefers_root_ = false, keeps_plans_here_ = false;
+    mutable bool prefers_root_ = false, prefers_own_replica_ = false, keeps_plans_here_ = false;
     mutable std::uint32_t table_ = 0;
     mutable std::map<group_id, std::uint64_t> trusted_;
     mutable std::uint64_t otherwise_trusted_ = 0;

@@ -1,6 +1,7 @@
 /// @file Binds the groups of a `group_snapshot` to positions, and gets its requests to replicas.
 #pragma once
 
+#include <phantomdb/cluster/groups/group_plan.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/mvcc/options.hpp>
@@ -10,6 +11,31 @@
 
 namespace phantomdb::cluster {
 
+namespace {
+
+/// Leaves out the prepared commits, whose outcomes may never come. No later commit of the group depends on them.
+opened_moment without_prepared(group_moment moment) {
+    moment.prepared.clear();
+    storage::lsn_type const position = moment.position;
+    return {std::move(moment), newest_time, position};
+}
+
+/// Returns nothing if the leader should serve the read instead, so that a session sees its own commits.
+std::optional<opened_moment> open_as_it_is(group_node& node, group_replica const& replica) {
+    auto const map = node.map();
+    auto const record = map->groups().find(replica.group());
+    // A replica that has left its group gets no more commits.
+    if (record == map->groups().end() || !voting_nodes(record->second).contains(node.self())) return std::nullopt;
+    storage::lsn_type const own_position = node.own_position_in(replica.group());
+    group_moment moment = replica.history().newest();
+    auto const is_own = [&](auto const& commit) { return commit->id.process == node.process(); };
+    bool const lacks_own = moment.position < own_position || std::ranges::any_of(moment.prepared, is_own);
+    if (lacks_own && node.has_leader(replica.group())) return std::nullopt;
+    return without_prepared(std::move(moment));
+}
+
+}  // namespace
+
 void group_snapshot::read_own_replicas() const {
     mode_ = read_mode::own_replicas;
     map_ = std::make_shared<group_map const>(group_map::read(root_));
@@ -17,10 +43,39 @@ void group_snapshot::read_own_replicas() const {
     for (auto const& replica : node_.replicas()) {
         group_moment moment =
             replica->group() == root_group ? group_moment{root_, {}, {}, root_.lsn()} : replica->history().newest();
-        moment.prepared.clear();  // Their outcomes may never come.
-        storage::lsn_type const position = moment.position;
-        install(replica->group(), replica, {std::move(moment), newest_time, position});
+        install(replica->group(), replica, without_prepared(std::move(moment)));
     }
+}
+
+bool group_snapshot::read_own_replica_of(std::set<std::uint32_t> const& objects) const {
+    cluster_metadata metadata = node_.root().history().metadata();
+    std::set<group_id> groups;
+    read_request ownership;
+    for (std::uint32_t const object : objects) {
+        object_rule const* const rule = metadata.map->rule_of(object);
+        if (rule == nullptr) return false;
+        for (group_shard const& shard : metadata.map->shards_of(rule->family)) {
+            groups.insert(shard.group);
+            if (groups.size() > 1) return false;
+            ownership.claims.insert({shard.number, shard.generation});
+        }
+    }
+    if (groups.empty() || metadata.schema_version != schema_version()) return false;
+    group_id const group = *groups.begin();
+    auto replica = node_.replica(group);
+    if (replica == nullptr) return false;
+    group_moment const root{root_, {}, {}, root_.lsn()};
+    auto opened = group == root_group ? without_prepared(root) : open_as_it_is(node_, *replica);
+    if (!opened) return false;
+    read_result const result = replica->read(*opened, ownership, nullptr);
+    if (result.is_moved || result.schema_version != schema_version()) return false;
+
+    mode_ = read_mode::own_replicas;
+    map_ = std::move(metadata.map);
+    only_group_ = group;
+    install(root_group, node_.replica(root_group), without_prepared(root));
+    install(group, std::move(replica), *std::move(opened));
+    return true;
 }
 
 std::vector<read_result> group_snapshot::read_all(request_list& requests) const {
@@ -183,6 +238,9 @@ group_snapshot::shared_binding group_snapshot::bind_locally(group_id group, read
     if (group == root_group) return bind_root();
     auto replica = node_.replica(group);
     if (replica == nullptr) return known;
+    if (known == nullptr && prefers_own_replica_ && time() == 0) {
+        if (auto opened = open_as_it_is(node_, *replica)) return install(group, std::move(replica), *std::move(opened));
+    }
     if (known == nullptr && replica->shard().epoch() == 0) {
         if (mode_ != read_mode::attempt) return nullptr;
         // An attempt on a replica that lacks this node's own last commit of the key would only fail.

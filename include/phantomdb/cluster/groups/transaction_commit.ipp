@@ -224,6 +224,7 @@ storage::lsn_type distributed_transaction::commit_orders(owner_type& owner, std:
         order.participants = participants;
         commit_result const result = contacts[index].commit(std::move(order));
         if (result.status != order_status::done) throw moved_during_commit();
+        node_.raise_own_position(participants[index], result.lsn);
         return result.time;
     };
     node_.commits().commit(participants, prepare, awaits_outcomes);
@@ -233,6 +234,7 @@ storage::lsn_type distributed_transaction::commit_orders(owner_type& owner, std:
 void distributed_transaction::note_commit(group_id group, storage::write_batch const& batch, storage::lsn_type lsn) {
     constexpr std::size_t most_remembered_keys = 8;
     if (group == root_group) return;
+    node_.raise_own_position(group, lsn);
     if (node_.replica(group) == nullptr) return node_.root().shard().changes().count(batch);
     if (lsn == 0 || batch.size() > most_remembered_keys) return;
     auto const remember = [&](std::string_view key, auto&&...) { node_.last_commit_of(group, key) = lsn; };

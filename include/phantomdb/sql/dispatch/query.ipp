@@ -139,17 +139,13 @@ enum class assurance {
 
 bool reads_group(compiled_query const& query) {
     if (!query.bound.calls.empty()) return true;
-    auto const reads_feed = [](query::expression const& part) {
-        using enum function_id;
-        constexpr function_id readers[] = {changes,       changes_since, changes_limited, change_position,
-                                           await_changes, send_changes,  read_time,       function_id::export_snapshot};
-        return part.kind == query::expression_kind::call &&
-               (std::ranges::count(readers, part.function) > 0 || uses_large_objects(part.function));
+    auto const reads_object = [](query::expression const& part) {
+        return part.kind == query::expression_kind::call && uses_large_objects(part.function);
     };
     auto const& tables = query.bound.tables;
     return std::any_of(tables.begin(), tables.end(),
                        [](auto const& table) { return table != nullptr && table->schema != schema::phantom_id; }) ||
-           std::ranges::any_of(query.bound.query.view().expressions, reads_feed);
+           reads_feeds(query) || std::ranges::any_of(query.bound.query.view().expressions, reads_object);
 }
 
 /// Such a query names no table, and yet writes by names that it looks up as it runs.
@@ -173,7 +169,8 @@ bool reads_rows(compiled_query const& query) {
 
 /// Returns null if the query needs its snapshot in the ordinary way.
 [[gnu::noinline]] std::shared_ptr<compiled_query const> compile_for_stale_read(session_core& session,
-                                                                               prepared_statement const& prepared) {
+                                                                               prepared_statement const& prepared,
+                                                                               assurance& how, bool may_be_short) {
     std::shared_ptr<compiled_query const> query;
     try {
         query = compile(session, prepared);
@@ -182,7 +179,11 @@ bool reads_rows(compiled_query const& query) {
     }
     if (!query || !query->bound.read_only || writes_by_functions(*query)) return nullptr;
     if (session.level == mvcc::isolation::read_committed && !reads_group(*query)) return query;
-    return take_stale_snapshot(session, *query) ? compile(session, prepared) : nullptr;
+    if (take_stale_snapshot(session, *query)) return compile(session, prepared);
+    query = may_be_short && session.settings.active().reads_locally ? compile(session, prepared) : nullptr;
+    if (!query || choose_short_path(session, *query) != short_path::one_group) return nullptr;
+    how = assurance::by_one_group;
+    return query;
 }
 
 /// `compile`, with the catalog and the snapshot that the session may see.
@@ -191,7 +192,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     how = assurance::given;
     if (!session.shared.replica || session.routines.is_in_index) return compile(session, prepared);
     if (allows_stale_groups(session)) {
-        if (auto query = compile_for_stale_read(session, prepared)) return query;
+        if (auto query = compile_for_stale_read(session, prepared, how, may_be_short)) return query;
     }
     if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
     // One row of a COPY, which has asked the group when it began.

@@ -239,6 +239,8 @@ short_read::short_read(session_core& session, compiled_query const& query) : ses
     exec::sql_transaction& transaction = *session.transaction();
     cluster::distributed_transaction::of(transaction)->read_one_group(transaction, scanned_table(query), false);
     if (joins_by_keys(query)) cluster::group_snapshot::of(transaction.snapshot())->keep_plans_here();
+    if (session.settings.active().reads_locally && transaction.locks() == 0 && !transaction.has_writes())
+        cluster::group_snapshot::of(transaction.snapshot())->prefer_own_replica();
 }
 
 // NOLINTNEXTLINE(bugprone-exception-escape): Without memory for a snapshot, the session cannot go on.

@@ -1,7 +1,8 @@
 /// @file Defines how `phantomdb.read_consistency` and `phantomdb.max_staleness` work with several Raft groups.
 ///
-/// Only the oracle can give a time at which all groups agree. So a stale read is possible only for the tables of the
-/// root group, and others are read as they are now. `salvage` gives up that agreement, to rescue data without a majority.
+/// Only the oracle can give a time at which all groups agree. So a stale read must stay in the root group or, with
+/// `local`, in one group that has a replica on this node. Other statements read the rows as they are now. `salvage` gives
+/// up that agreement, to rescue data without a majority.
 #pragma once
 
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -13,6 +14,9 @@ inline bool allows_stale_groups(session_context const& session) {
     return session.shared.shard->router() != nullptr &&
            (session.settings.active().reads_locally || session.settings.active().max_staleness_ms > 0);
 }
+
+/// Returns whether the query reads change feeds or the time of its snapshot.
+bool reads_feeds(compiled_query const& query);
 
 /// Lets a new view that nobody has read avoid the leaders, as far as the settings allow. Requires `allows_stale_groups`.
 void allow_stale_rows(session_context const& session, exec::sql_view const& view);

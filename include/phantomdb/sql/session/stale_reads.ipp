@@ -1,11 +1,13 @@
 /// @file Chooses the snapshots of reads that may be stale, in a cluster with several Raft groups.
 #pragma once
 
+#include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/sql/session/stale_reads.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace phantomdb::sql {
 
@@ -21,11 +23,57 @@ bool reads_placed_table(session_core const& session, compiled_query const& query
     });
 }
 
+/// Returns the tables and indexes that `query` may read, apart from those that every group's schema version covers.
+std::set<std::uint32_t> objects_to_read(session_core const& session, compiled_query const& query) {
+    std::set<std::uint32_t> objects;
+    auto const add = [&](auto const& self, schema::table_descriptor const& table) -> void {
+        if (table.is_view || session.transaction()->snapshot().get(cluster::everywhere_key(table.id))) return;
+        if (table.is_partitioned()) {
+            for (auto const& partition : schema::partitions_of(session.catalog(), table)) self(self, *partition);
+            return;
+        }
+        objects.insert(table.id);
+        for (schema::index_descriptor const& index : table.indexes) {
+            if (!index.primary) objects.insert(index.id);
+        }
+    };
+    for (auto const& table : query.bound.tables) {
+        if (table != nullptr) add(add, *table);
+    }
+    return objects;
+}
+
+/// Returns false, and leaves an ordinary snapshot, unless one replica on this node has all rows that `query` reads.
+bool read_own_replica(session_core& session, compiled_query const& query) {
+    auto const may_read_more = [](query::expression const& part) {
+        return part.kind == query::expression_kind::call &&
+               signature_of(part.function).changes() == volatility::volatile_;
+    };
+    if (!session.settings.active().reads_locally || session.level != mvcc::isolation::read_committed ||
+        !query.bound.calls.empty() || reads_feeds(query) ||
+        std::ranges::any_of(query.bound.query.view().expressions, may_read_more))
+        return false;
+    std::uint64_t const version = session.catalog().version();
+    session.start_statement();
+    return session.catalog().version() == version && cluster::group_snapshot::of(session.transaction()->snapshot())
+                                                         ->read_own_replica_of(objects_to_read(session, query));
+}
+
 bool reads_own_replicas(session_context const& session) {
     return session.settings.active().reads_locally && session.settings.show("phantomdb.read_consistency") == "salvage";
 }
 
 }  // namespace
+
+bool reads_feeds(compiled_query const& query) {
+    auto const reads_records = [](query::expression const& part) {
+        using enum function_id;
+        constexpr function_id readers[] = {changes,       changes_since, changes_limited, change_position,
+                                           await_changes, send_changes,  read_time,       function_id::export_snapshot};
+        return part.kind == query::expression_kind::call && std::ranges::count(readers, part.function) > 0;
+    };
+    return std::ranges::any_of(query.bound.query.view().expressions, reads_records);
+}
 
 void allow_stale_rows(session_context const& session, exec::sql_view const& view) {
     cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(view.base());
@@ -53,7 +101,7 @@ bool take_stale_snapshot(session_core& session, compiled_query const& query) {
         session.see_group(true);
         return true;
     }
-    if (!salvages && reads_placed_table(session, query, *node.map())) return false;
+    if (!salvages && reads_placed_table(session, query, *node.map())) return read_own_replica(session, query);
 
     session.await_group();
     keeps_snapshot ? session.take_first_snapshot() : session.start_statement();
