@@ -333,6 +333,7 @@
 #include <phantomdb/sql/dispatch/explain.ipp>
 #include <phantomdb/sql/dispatch/extended_query.ipp>
 #include <phantomdb/sql/dispatch/query.ipp>
+#include <phantomdb/sql/dispatch/row_rules.ipp>
 #include <phantomdb/sql/dispatch/session.ipp>
 #include <phantomdb/sql/dispatch/session_context.ipp>
 #include <phantomdb/sql/dispatch/short_path.ipp>
