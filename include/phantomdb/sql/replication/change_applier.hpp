@@ -69,6 +69,7 @@ private:
         exec::change_version version;
         std::uint8_t merges = 0;
         bool is_unversioned = false;
+        bool is_lost = false;  ///< The version is that of a row which was lost with its Raft group.
     };
 
     void find_table();

@@ -384,6 +384,10 @@ change_applier::local_row change_applier::lock(row const& key) {
     local.version = source ? source->version : exec::change_version{0, origin_, 0};
     local.merges = source ? source->merges : 0;
     local.is_unversioned = !source;
+    if (source && local.key.empty()) {
+        auto const stored = session_.transaction()->latest(exec::version_key(*layout_, key.reference()));
+        local.is_lost = stored && exec::version_record::load(*stored).erased_key.empty();
+    }
     return local;
 }
 
@@ -403,7 +407,8 @@ bool change_applier::is_own(exec::change_version const& version) const {
 
 /// Two rows from before versions were kept are ordered by their origins only if the other side will see ours, too.
 bool change_applier::is_newer(exec::change_version const& version, local_row const& local) const {
-    return version > local.version || (local.is_unversioned && (local.key.empty() || !is_published_)) ||
+    return version > local.version || (local.is_lost && version == local.version) ||
+           (local.is_unversioned && (local.key.empty() || !is_published_)) ||
            supersedes_lost_version(version, local.version);
 }
 

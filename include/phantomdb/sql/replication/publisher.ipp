@@ -157,8 +157,9 @@ private:
         auto const send_row = [&](storage::slice const& entry) {
             layout->decode(entry.value, values_, nulls_);
             auto const version = view_.get(exec::version_key(*layout, {values_.data(), nulls_.data()}));
-            exec::change_source const source{version ? exec::change_version::load(*version)
-                                                     : exec::change_version{0, 0, 0}};
+            exec::change_source source{version ? exec::change_version::load(*version) : exec::change_version{0, 0, 0}};
+            // The row's version was lost with its Raft group, and the row must win over the older tombstone.
+            if (version && !exec::version_record::load(*version).erased_key.empty()) ++source.version.number;
             auto const tallies = exec::keeps_tallies(*layout->table) ? view_.get(exec::tally_key(*layout, entry.value))
                                                                      : mvcc::found_value();
             send(at, exec::change_kind::insert, source, {}, entry.value, *tallies);
