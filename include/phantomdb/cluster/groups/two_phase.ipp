@@ -71,7 +71,9 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
                 if (!known) known = find_outcome(id, participants);
                 return announce(id, participants, *known);
             } catch (error const&) {
-                continue;  // A participant has no leader, or no disk space.
+                // A participant has no leader, or no disk space. If it is given up before any other has the outcome,
+                // recovery aborts the commit, and this node must not deliver the opposite.
+                if (known && *known) known.reset();
             }
         }
     };
