@@ -273,6 +273,9 @@ TEST_CASE("typed transactions work with several Raft groups") {
     check_isolation(here, there);
     check_sql_and_savepoints(here, there);
     auto const runner = pdb::run_saga<ordering>(cluster.nodes.at(cluster.leader()));
+    REQUIRE(comes_true([&] {
+        return text_of_query(here, "select count(*) from phantom.shards where starts_at = 'phantom.sagas'") == "3";
+    }));
     pdb::run_saga<ordering>(here).start({"paid"}, {.key = "first"});
     CHECK(runner.wait("first", 1min).value().status == pdb::saga_status::done);
     CHECK(there.find<accounts>(1).value().balance == 1);

@@ -1,6 +1,7 @@
 /// @file Defines what instance/sagas/attempt.hpp declares.
 #pragma once
 
+#include <phantomdb/codec/archive.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/sagas/attempt.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
@@ -37,14 +38,14 @@ public:
     step_attempt(data_directory::engine& parts, std::string const& record_key)
         : parts_(parts), record_key_(record_key), definition_key_(definition_key_of(record_key)) {
         exec::sql_view const view = for_single_records(parts.view());
-        auto one = read_record(view, record_key_);
+        auto const one = view.get(record_key_);
         if (!one) return;
-        auto saga = read_definition(view, definition_key_);
+        auto const saga = view.get(definition_key_);
         if (!saga) throw error(errc::data_corrupted, "a saga has no definition");
-        record_bytes_ = *view.get(record_key_);
-        definition_bytes_ = *view.get(definition_key_);
-        record_ = *std::move(one);
-        saga_ = *std::move(saga);
+        record_bytes_ = *one;
+        definition_bytes_ = *saga;
+        record_ = codec::unpack<record>(record_bytes_);
+        saga_ = codec::unpack<definition>(definition_bytes_);
         read_at_ = view.base().lsn();
     }
 

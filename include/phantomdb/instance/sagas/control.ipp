@@ -202,8 +202,12 @@ std::optional<record> await_end(data_directory::engine& parts, std::string const
     auto const end =
         steady_time(parts) + microseconds(std::clamp<std::int64_t>(timeout.value_or(longest_span), 0, longest_span));
     board::listener end_of_saga(parts, record_key);
-    for (;;) {
-        auto one = read_record(for_single_records(parts.view()), record_key);
+    for (std::optional<record> one;;) {
+        try {
+            one = read_record(for_single_records(parts.view()), record_key);
+        } catch (error const& failure) {  // The wait outlasts an election in the record's Raft group.
+            if (!one || failure.code != errc::cannot_connect_now) throw;
+        }
         auto const left = end - steady_time(parts);
         if (!one || one->is_over() || left.count() <= 0) return one;
         end_of_saga.wait_for(std::min(left, longest_sleep));

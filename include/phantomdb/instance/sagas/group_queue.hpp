@@ -4,7 +4,7 @@
 /// 2. When none is left, it reads the groups that have reported a new entry or have one that is due.
 /// 3. Reports can get lost, so it also reads each group once a second.
 ///
-/// Its entries are only hints, because an attempt reads the record again. A group without a leader delays no other.
+/// Its entries are only hints, because an attempt reads the record again. A group without a leader is passed over.
 #pragma once
 
 #include <phantomdb/instance/sagas/records.hpp>
@@ -12,7 +12,6 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
-#include <set>
 #include <string>
 #include <utility>
 
@@ -38,14 +37,14 @@ private:
         std::int64_t valid_until = 0;
     };
 
-    std::string take_known(claim_test may_claim);
+    std::string take_known(std::map<std::uint32_t, std::uint64_t> const& reachable, claim_test may_claim);
     std::int64_t next_read_of(std::uint32_t group, std::uint64_t version, std::int64_t now) const;
     /// Returns when the group must be read again.
     std::int64_t read_group(mvcc::placed_sagas const& placed, std::uint32_t group, std::int64_t now,
                             std::unique_lock<std::mutex>& hold, claim_test may_claim);
 
     std::string const queue_;
-    std::set<std::pair<std::int64_t, std::string>> due_;
+    std::map<std::pair<std::int64_t, std::string>, std::uint32_t> due_;  // It maps a time and a record to a group.
     std::map<std::uint32_t, last_read> reads_;
 };
 

@@ -18,8 +18,9 @@ constexpr std::size_t group_batch_entries = 64;
 
 std::string group_queue::take(mvcc::placed_sagas const& placed, std::int64_t now, std::unique_lock<std::mutex>& hold,
                               claim_test may_claim) {
-    if (std::string key = take_known(may_claim); !key.empty()) return key;
-    for (auto const& [group, version] : placed.queue_versions()) {
+    auto const versions = placed.queue_versions();
+    if (std::string key = take_known(versions, may_claim); !key.empty()) return key;
+    for (auto const& [group, version] : versions) {
         if (next_read_of(group, version, now) > now) continue;
         // Other workers leave this version of the group alone meanwhile.
         last_read& read = reads_[group];
@@ -27,7 +28,7 @@ std::string group_queue::take(mvcc::placed_sagas const& placed, std::int64_t now
         std::int64_t const next = read_group(placed, group, now, hold, may_claim);
         read.valid_until = std::min(read.valid_until, next);
     }
-    return take_known(may_claim);
+    return take_known(versions, may_claim);
 }
 
 std::int64_t group_queue::next_time(mvcc::placed_sagas const& placed, std::int64_t now) const {
@@ -38,10 +39,10 @@ std::int64_t group_queue::next_time(mvcc::placed_sagas const& placed, std::int64
     return next;
 }
 
-std::string group_queue::take_known(claim_test may_claim) {
+std::string group_queue::take_known(std::map<std::uint32_t, std::uint64_t> const& reachable, claim_test may_claim) {
     while (!due_.empty()) {
-        std::string key = std::move(due_.extract(due_.begin()).value().second);
-        if (may_claim(key)) return key;
+        auto const entry = due_.extract(due_.begin());
+        if (reachable.contains(entry.mapped()) && may_claim(entry.key().second)) return entry.key().second;
     }
     return {};
 }
@@ -74,7 +75,7 @@ std::int64_t group_queue::read_group(mvcc::placed_sagas const& placed, std::uint
         next = std::min(next, now + group_retry_us);
         std::lock_guard const relock(hold);
         if (!may_claim(entry.record_key)) return true;
-        due_.emplace(entry.due, entry.record_key);
+        due_[{entry.due, std::string(entry.record_key)}] = group;
         ++count;
         return true;
     };

@@ -149,16 +149,20 @@ void worker_pool::sweep(std::int64_t now, std::unique_lock<std::mutex>& hold) {
     next_sweep_ = now + sweep_interval;
     hold.unlock();
     std::set<std::string, std::less<>> keys;
+    bool is_complete = false;
     try {
         auto const collect = [&](std::string_view key, record const& one) {
             if (one.is_due(now)) keys.emplace(key);
             return !is_stopping_;
         };
-        if (exec::sql_view const view = parts_.view(); are_records_reachable(view))
+        if (exec::sql_view const view = parts_.view(); are_records_reachable(view)) {
             each_unfinished(view, queue_, now + 1, collect);
+            is_complete = true;
+        }
     } catch (std::exception const&) {  // the store cannot be read now
     }
     hold.lock();
+    if (!is_complete) next_sweep_ = parts_.clock() + trouble_pause;
     misdated_.merge(keys);
 }
 

@@ -17,6 +17,8 @@ bool reads_placed_table(session_core const& session, compiled_query const& query
     auto const is_placed = [&](auto const& table) { return map.rule_of(table->id) != nullptr; };
     return std::ranges::any_of(query.bound.tables, [&](auto const& table) {
         if (table == nullptr) return false;
+        if (table->schema == schema::phantom_id && table->name == "sagas")
+            return map.rule_of(schema::sagas_id) != nullptr;
         return table->is_partitioned()
                    ? std::ranges::any_of(schema::partitions_of(session.catalog(), *table), is_placed)
                    : is_placed(table);
