@@ -15,13 +15,15 @@
 # replication.group_transactions   transactions, snapshots and DDL over several Raft groups, through kills; calls of a write.
 # replication.group_features   large and prepared transactions, backups, subscriptions and maintenance with several groups.
 # replication.group_feeds     change feeds and transaction outcomes in all Raft groups, through moves, kills and restores.
+# replication.group_sagas     sagas in all Raft groups, through moves, kills and restores; their locks and definitions.
+# replication.group_readers   old snapshots after a drain; local reads without a majority.
 # replication.rebalancing     shards move between Raft groups under load and through kills.
 # replication.group_placement      which Raft groups exist, where their replicas are, and where new tables go.
 # replication.group_queries   queries over Raft groups answer as a single server; their calls; alerts about groups.
 # replication.group_hosts     a node with several groups hands them over when it stops, and starts without their files.
 # replication.lost_groups     groups with one replica lose their node or their files; lock waits in groups of other nodes.
 # replication.point_in_time   the WAL archive of a cluster through kills and moves; restores from it, and what they refuse.
-foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_transactions lost_groups feeds subscriptions nodes any_node regions shards legacy_shards remote_rows pipelines spread reservations amounts logical)
+foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_sagas group_readers group_transactions lost_groups feeds subscriptions nodes any_node regions shards legacy_shards remote_rows pipelines spread reservations amounts logical)
     add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
     set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -194,7 +194,7 @@ class GroupFeatures(stage.Stage):
             server = self.restored(backup)
             self.assertEqual(self.sql(server, f"select count(*), sum(own) from t; insert into log (n) values (1); {CHECK}"), [f"{ROWS}|0"])
 
-        with self.subTest("without a leader, only the root group's tables can be read locally"):
+        with self.subTest("without a leader, only the rows of one group can be read locally"):
             digest = self.sql(one, DIGEST)
             self.eventually(one, f"set phantomdb.read_consistency = salvage; {DIGEST}", digest)
             for node in leader, other:
@@ -204,6 +204,8 @@ class GroupFeatures(stage.Stage):
                 cursor = "begin; declare c cursor for select * from in_root; fetch c; copy in_root to stdout"
                 self.assertEqual(self.sql(one, f"set phantomdb.{setting}; {cursor}"), ["1", "1"])
             self.assertEqual(self.sql(one, f"set phantomdb.read_consistency = salvage; copy ({DIGEST}) to stdout (delimiter '|')"), digest)
+            by_key = ";".join(f"select id from t where id = {key}" for key in range(1, 7))
+            self.eventually(one, f"set phantomdb.read_consistency = local; {by_key}", list("123456"))
             self.assertRegex(psql(one, "set phantomdb.read_consistency = local; set statement_timeout = 300; select count(*) from t").stderr, "57014|57P03")
 
         with self.subTest("a stopped node can be checked, but not backed up"):

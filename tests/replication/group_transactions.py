@@ -164,6 +164,12 @@ class Groups(stage.Stage):
             def metric(name, label=""):
                 return int(first(f"select value from phantom.metrics where name = 'phantomdb_cluster_{name}' and labels::text ~ '{label}'")[0])
 
+            with self.subTest("concurrent snapshots share requests to the oracle"):
+                before = metric("oracle_requests_total")
+                done = self.pgbench(self.nodes[0], "begin isolation level repeatable read;\nselect 1;\ncommit;", "-c", "24", "-t", "25")
+                self.assertEqual(done.returncode, 0, done.stderr)
+                self.assertLess(metric("oracle_requests_total") - before, 24 * 25)
+
             with self.subTest("a join by keys, a checked insert and a read of one's own row ask no oracle"):
                 before = metric("oracle_requests_total")
                 for key in range(1, ACCOUNTS + 1):

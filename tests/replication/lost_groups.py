@@ -42,13 +42,16 @@ class LostGroups(stage.Stage):
         sign = self.folder / f"stall{number}"
         sign.touch() if stalls else sign.unlink()
 
-    def lose_node_3_during_ddl(self) -> None:
+    def kill_node_3_during_ddl(self) -> None:
         """Leaves the commit of the schema `extra` undecided, because the group on node 3 never votes."""
         self.stall(3)
         self.enterContext(Client(self.nodes[2])).send("create schema extra")
         # A lock in the root group waits for the outcome once that group has the prepared commit.
         self.nodes[1].wait(lambda: "57014" in psql(self.nodes[1], PROBE).stderr, 60)
         self.nodes[3].kill()
+
+    def lose_node_3_during_ddl(self) -> None:
+        self.kill_node_3_during_ddl()
         self.eventually(self.nodes[1], "select reachable from phantom.cluster where node = 3", ["f"])
         self.eventually(self.nodes[1], "select phantom.remove_node(3, true)", [""])
 
@@ -65,6 +68,25 @@ class LostGroups(stage.Stage):
         self.sql(self.nodes[2], RESET)
         self.assertEqual(self.sql(node, "select count(*), bool_and(n = 1 - id % 2) from t; create schema extra"), [f"{kept}|t"])
         self.assertEqual(self.sql(node, "insert into t select generate_series(1, 300), 5 on conflict do nothing; update t set n = 6; " + TOTAL), ["300|45150"])
+
+    def test_a_new_copy_restores_lost_rows_whose_versions_have_survived(self) -> None:
+        publisher, node = self.start("publisher"), self.found(3)
+        subscribe = f"create subscription s connection 'postgresql://postgres@127.0.0.1:{publisher.port}/postgres' publication p"
+        create, fill = TABLE.split(";")
+        self.sql(publisher, f"{create}; create publication p for table t; {fill}")
+        self.sql(node, f"{create}; {subscribe}")
+        self.eventually(node, TOTAL, ["300|45150"])
+        # The versions stay on node 2.
+        self.sql(node, "select phantom.move_shard(shard, 2, 3) from phantom.shards where nodes = '{2}'")
+        self.eventually(node, "select bool_and(state = 'settled' and nodes <> '{2}') from phantom.shards", ["t"])
+        self.nodes[3].kill()
+        self.eventually(node, "select reachable from phantom.cluster where node = 3", ["f"])
+        self.eventually(node, "select phantom.remove_node(3, true)", [""])
+        self.eventually(node, "select bool_or(state = 'lost') from phantom.shards", ["t"])
+        self.sql(node, RESET)
+        self.assertNotEqual(self.sql(node, TOTAL), ["300|45150"])
+        self.sql(node, subscribe.replace(" s ", " again "))
+        self.eventually(node, TOTAL, ["300|45150"])
 
     def test_an_empty_lost_group_is_removed_despite_undecided_ddl(self) -> None:
         node = self.found(3)
@@ -95,13 +117,20 @@ class LostGroups(stage.Stage):
 
     def test_damage_to_the_root_replica_keeps_the_other_replicas(self) -> None:
         node = self.found(3)
-        self.sql(node, TABLE)
         damaged, layout = self.nodes[3], self.sql(node, LAYOUT)
-        for life in (1, 2):
-            damaged.stop()
+        # The groups have no shards in the first life, and an undecided commit needs them in the last one.
+        for life in (1, 2, 3):
+            if life < 3:
+                damaged.stop()
+            else:
+                self.kill_node_3_during_ddl()
+                self.stall(3, False)
             for path in filter(pathlib.Path.is_file, (damaged.folder / "data" / "store").iterdir()):
                 path.write_bytes(b"\xff" * min(path.stat().st_size, 1 << 20))
             damaged.launch()
+            if life == 1:
+                self.eventually(damaged, f"select count(*), bool_and(state = 'ready') {GROUPS}", ["3|t"])
+                self.sql(node, TABLE)
             self.eventually(damaged, f"select count(*) from phantom.cluster; {LAYOUT}; {TOTAL}", ["3", *layout, "300|45150"])
             self.assertTrue((damaged.folder / "data" / f"damaged-{life}" / "store").exists())
             self.assertEqual(self.sql(node, "update t set n = n + 1; select min(n) from t"), [str(life)])

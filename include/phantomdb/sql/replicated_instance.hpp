@@ -218,7 +218,12 @@ private:
     std::string answer_question(std::string_view question, exec::sql_view const& view, mvcc::interrupt const& cancel) {
         if (!ready_.load(std::memory_order_acquire)) throw error(errc::admin_shutdown, "another node is starting");
         if (node_questions::recognizes(question)) return questions_.answer(question, cancel);
-        if (group_requests::recognizes(question)) return group_requests_.answer(question, group_statuses());
+        if (group_requests::recognizes(question)) {
+            // An empty report would say that this node has lost its replicas.
+            if (std::lock_guard const hold(host_mutex_); !host_)
+                throw error(errc::admin_shutdown, "another node is starting");
+            return group_requests_.answer(question, group_statuses());
+        }
         return answer_fragment(shard_, question, view, {}, cancel);
     }
     /// See `cluster::piece_service`.

@@ -22,7 +22,7 @@ public:
     std::uint64_t count(group_id group, key_range const& range) {
         auto const now = node_.around().now();
         auto const replica = node_.replica(group);
-        if (replica != nullptr && replica->history().position() > 0) {
+        if (replica != nullptr && replica->history().position() > 0 && !replica->history().is_retired()) {
             std::uint64_t const keys =
                 replica->shard().with_staged(replica->shard().stored()).count(range.first, range.second);
             if (keys >= least_cached_keys || replica->shard().epoch() != 0) return keys;

@@ -35,14 +35,15 @@ inline std::set<raft::node_id> holding_nodes(group_record const& record, group_f
 inline bool is_lost(group_picture const& root, group_record const& record, group_facts const& facts) {
     auto const may_return = [&](auto const& replica) {
         member_picture const* const member = root.find(replica.second);
-        auto const succeeds = [&](member_picture const& other) {
-            return other.is_heard && number_of(other.node) == number_of(replica.second);
+        // A node that has replaced only its root replica has a new ID, but still has the others.
+        auto const may_have_it = [&](member_picture const& other) {
+            return number_of(other.node) == number_of(replica.second) && !facts.missing.contains(replica.first);
         };
-        return member != nullptr && !facts.lost.contains(replica.first) &&
-               (member->is_heard || std::ranges::none_of(root.members, succeeds));
+        return !facts.lost.contains(replica.first) && !record.retired.contains(replica.first) &&
+               ((member != nullptr && member->is_heard) || std::ranges::any_of(root.members, may_have_it));
     };
     auto const left = static_cast<std::size_t>(std::ranges::count_if(record.replicas, may_return));
-    return record.replicas.size() == record.voters.size() ? 2 * left <= record.voters.size() : left == 0;
+    return record.has_leaving_members() ? left == 0 : 2 * left <= record.voters.size();
 }
 
 /// `root` is the root group as one node sees it.
@@ -57,7 +58,7 @@ inline group_health health_of(group_picture const& root, group_record const& rec
     if (heard < std::min(wanted_replicas(root.goals, staying), root.members.size())) return group_health::lacks_copies;
     if (std::ranges::any_of(nodes, [&](raft::node_id node) { return root.goals.draining.contains(node); }))
         return group_health::draining;
-    if (record.replicas.size() != record.voters.size() || nodes != voting_nodes(record)) return group_health::copying;
+    if (record.has_leaving_members() || nodes != voting_nodes(record)) return group_health::copying;
     return record.is_surplus ? group_health::surplus : group_health::ready;
 }
 

@@ -55,7 +55,9 @@ struct group_facts {
     bool is_pinned = false;               ///< A user has placed one of its shards, so it moves only to meet a goal.
     raft::node_id leader = raft::nobody;  ///< This is the node that leads.
     std::optional<final_members> actual{};
-    std::set<raft::node_id> lost{};      ///< The replicas with these Raft IDs have lost their files.
+    std::set<raft::node_id> lost{};  ///< The replicas with these Raft IDs have lost their files.
+    /// The nodes of these replicas have returned with a new ID, and have reported that they lack them.
+    std::set<raft::node_id> missing{};
     std::set<raft::node_id> retained{};  ///< These stay after they have left the group, because snapshots read them.
 
     friend bool operator==(group_facts const&, group_facts const&) = default;

@@ -115,10 +115,12 @@ private:
     // ---- where replicas are ----
 
     static void forget_former_members(group_record& record, group_facts const& facts) {
-        if (!facts.actual) return;
+        for (auto const& [id, node] : record.replicas) {
+            if (facts.actual && !record.voters.contains(id) && !facts.actual->members.contains(id))
+                record.retired.insert(id);
+        }
         std::erase_if(record.replicas, [&](auto const& replica) {
-            return !record.voters.contains(replica.first) && !facts.actual->members.contains(replica.first) &&
-                   !facts.retained.contains(replica.first);
+            return !facts.retained.contains(replica.first) && record.retired.erase(replica.first) > 0;
         });
     }
 
@@ -201,7 +203,7 @@ private:
         group_record const& record = groups_.at(group);
         group_facts const& facts = facts_of(group);
         return facts.has_leader && facts.actual && facts.actual->voters == record.voters && facts.lost.empty() &&
-               record.replicas.size() == record.voters.size() && hosts_.at(group) == voting_nodes(record);
+               !record.has_leaving_members() && hosts_.at(group) == voting_nodes(record);
     }
 
     /// Moves one replica if that helps, and returns whether it did.
@@ -246,7 +248,7 @@ private:
         });
         // A replaced replica is deleted. Without a majority of others, its files may be the only copy of some commits.
         auto const is_intact = [&](node_id id) { return !facts_of(group).lost.contains(id); };
-        if (!record.voters.empty() && record.replicas.size() == record.voters.size() &&
+        if (!record.voters.empty() && !record.has_leaving_members() &&
             2 * static_cast<std::size_t>(std::ranges::count_if(record.voters, is_intact)) <= record.voters.size())
             replaced.clear();
         set_voting_nodes(record, hosts_.at(group), replaced);
@@ -346,7 +348,7 @@ void set_voting_nodes(group_record& record, std::set<raft::node_id> const& nodes
     record.voters.clear();
     for (raft::node_id const node : nodes) {
         raft::node_id& id = latest[node];
-        if (id == raft::nobody || replaced.contains(id)) {
+        if (id == raft::nobody || replaced.contains(id) || record.retired.contains(id)) {
             id = raft::node_id{++record.last_replica} << 32 | number_of(node);
             record.replicas[id] = node;
         }

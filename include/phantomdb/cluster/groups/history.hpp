@@ -15,6 +15,7 @@
 #include <phantomdb/storage/database_store.hpp>
 
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <deque>
@@ -76,6 +77,9 @@ public:
                                              storage::database_snapshot const& stored);
     /// Makes waiting callers test their conditions again.
     void wake();
+    /// Says that the replica has left its group. Readers then ask another one instead of waiting for an outcome.
+    void retire();
+    bool is_retired() const { return is_retired_; }
     void stop();
     /// Lets go of all snapshots, so that the store can close. The states then throw `admin_shutdown`.
     void close();
@@ -171,6 +175,7 @@ private:
     mutable std::mutex mutex_;
     mutable std::condition_variable changed_;
     bool is_stopped_ = false;
+    std::atomic<bool> is_retired_{false};
     storage::database_snapshot stored_;
     group_time entry_time_ = 0;
     storage::lsn_type position_ = 0, first_position_ = 0;

@@ -182,6 +182,11 @@ void group_history::wake() {
     changed_.notify_all();
 }
 
+void group_history::retire() {
+    is_retired_ = true;
+    wake();
+}
+
 void group_history::stop() {
     std::lock_guard const hold(mutex_);
     is_stopped_ = true;
@@ -271,7 +276,7 @@ std::vector<mvcc::queued_commit> group_history::late_commits(group_moment const&
     for (auto const& commit : moment.prepared) {
         if (!overlaps(commit->writes)) continue;
         std::unique_lock hold(mutex_);
-        auto const is_over = [&] { return commit->state != commit_state::prepared || is_stopped_; };
+        auto const is_over = [&] { return commit->state != commit_state::prepared || is_stopped_ || is_retired_; };
         for (milliseconds const until = around_.now() + 2 * limits_.patience; !is_over();) {
             cancel != nullptr ? cancel->check() : check_cancelled();
             if (around_.now() >= until) {

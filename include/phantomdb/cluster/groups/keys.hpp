@@ -6,6 +6,7 @@
 ///     18 · 'm' · 'd' · u32 group              →  nothing: the surplus group has no records of change feeds left
 ///     18 · 'm' · 'g' · u32 group              →  `group_record`
 ///     18 · 'm' · 'o' · u32 object             →  `object_rule`
+///     18 · 'm' · 'r' · u32 group              →  the Raft IDs of its retired replicas, if it has any
 ///     18 · 'm' · 's' · u64 shard              →  `group_shard`
 ///     18 · 'n' · 'g' or 's'                   →  the last number that was given to a group, or to a shard
 ///     18 · 'y' · u32 table                    →  nothing: writers of this table raise the schema version

@@ -35,6 +35,11 @@ struct group_record {
     bool is_surplus = false;  ///< It gets no new shards, and is removed once its shards have been moved away.
     std::string
         region{};  ///< Unless it is empty, the group is for the shards of this region, and its replicas are there.
+    /// These of `replicas` have left the group for good, and only serve old snapshots. They have a key of their own.
+    std::set<raft::node_id> retired{};
+
+    /// Returns whether a replica that should not vote may still be a member.
+    bool has_leaving_members() const { return replicas.size() != voters.size() + retired.size(); }
 
     friend bool operator==(group_record const&, group_record const&) = default;
     template <class Archive>
@@ -89,7 +94,7 @@ struct group_shard {
     }
 };
 
-enum class map_entry : char { drained = 'd', group = 'g', object = 'o', shard = 's' };
+enum class map_entry : char { drained = 'd', group = 'g', object = 'o', retired = 'r', shard = 's' };
 
 inline std::string group_map_key(map_entry kind) { return group_key(group_key_kind::map) + static_cast<char>(kind); }
 inline std::string group_record_key(group_id group) {
@@ -97,6 +102,9 @@ inline std::string group_record_key(group_id group) {
 }
 inline std::string drained_group_key(group_id group) {
     return group_map_key(map_entry::drained) + storage::object_prefix(group);
+}
+inline std::string retired_replicas_key(group_id group) {
+    return group_map_key(map_entry::retired) + storage::object_prefix(group);
 }
 inline std::string object_rule_key(std::uint32_t object) {
     return group_map_key(map_entry::object) + storage::object_prefix(object);

@@ -105,6 +105,9 @@ group_map::group_map(records_type records) : records_(std::move(records)) {
             case map_entry::drained: break;
             case map_entry::group: groups_[id] = codec::unpack<group_record>(value); break;
             case map_entry::object: objects_[id] = codec::unpack<object_rule>(value); break;
+            case map_entry::retired:
+                if (groups_.contains(id)) groups_[id].retired = codec::unpack<std::set<raft::node_id>>(value);
+                break;
             case map_entry::shard: shards_.push_back(codec::unpack<group_shard>(value)); break;
         }
     }

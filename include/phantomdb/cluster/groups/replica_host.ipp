@@ -28,7 +28,8 @@ public:
           folder_(std::filesystem::path(root.options().directory) / "groups"),
           read_timeout_(std::make_shared<std::atomic<std::chrono::milliseconds>>(settings.read_timeout)),
           roster_(root.groups().roster().recorded_replicas()),
-          settings_(std::move(settings)) {
+          settings_(std::move(settings)),
+          unopened_(roster_) {
         node.on_map_change([signal = signal_] { signal->raise(&requests::has_new_map); });
         thread_ = std::thread([this] { run(); });
     }
@@ -61,7 +62,7 @@ public:
             report.store_bytes = used_bytes(counted.store);
             report.commits = counted.commits;
         }
-        for (auto const& [group, id] : inherited_) {
+        for (auto const& [group, id] : unopened_) {
             replica_report& report = reports.emplace_back();
             report.group = group;
             report.id = id;
@@ -157,8 +158,9 @@ private:
         close_unlisted(*map);
         bool const is_done = open_listed(*map);
         for (auto const& [group, local] : replicas_) {
-            if (local.running != nullptr && map->groups().contains(group))
-                local.running->role().follow(map->groups().at(group), *current_at_);
+            if (local.running == nullptr || !map->groups().contains(group)) continue;
+            local.running->role().follow(map->groups().at(group), *current_at_);
+            if (map->groups().at(group).retired.contains(local.id)) node_.replica(group)->history().retire();
         }
         divide_memory();
         return delete_unused_directories(*map) && is_done;
@@ -185,17 +187,16 @@ private:
     bool open_listed(group_map const& map) {
         bool are_all_open = true;
         auto const listed = listed_in(map);
-        std::map<group_id, node_id> inherited;
+        std::map<group_id, node_id> unopened = roster_;
         for (auto const& [group, id] : listed) {
             auto const recorded = roster_.find(group);
             bool const has_run = recorded != roster_.end() && recorded->second == id;
             bool const is_new = recorded == roster_.end() && current_at_;
             if (replicas_.contains(group) || (!has_run && !is_new)) continue;
-            if (map.groups().at(group).replicas.at(id) != root_.id()) {
-                // It waits until the map has this incarnation, because a leader's replica might be replaced otherwise.
-                inherited[group] = id;
-                continue;
-            }
+            // Other replicas cannot reach it until the map has this incarnation. A sole replica must not wait for that,
+            // because the map may be locked by a commit that needs its vote.
+            auto const& members = map.groups().at(group).replicas;
+            if (members.at(id) != root_.id() && members.size() > 1) continue;
             local_replica local{id, nullptr};
             try {
                 if (was_removed(root_store_.stored(), group))
@@ -213,10 +214,12 @@ private:
             }
             std::lock_guard const hold(mutex_);
             replicas_.emplace(group, std::move(local));
+            unopened_.erase(group);
             are_settings_new_ = true;
         }
+        std::erase_if(unopened, [&](auto const& entry) { return replicas_.contains(entry.first); });
         std::lock_guard const hold(mutex_);
-        inherited_ = std::move(inherited);
+        unopened_ = std::move(unopened);
         return are_all_open;
     }
 
@@ -368,7 +371,7 @@ private:
     mutable std::mutex mutex_;  // It guards these three. Only the thread changes the last two.
     replica_host_settings settings_;
     std::map<group_id, local_replica> replicas_;
-    std::map<group_id, node_id> inherited_;  // The map still has these under an earlier incarnation of this node.
+    std::map<group_id, node_id> unopened_;  // These are in the roster, but are not open yet.
 
     std::once_flag stopped_;
     std::thread thread_;

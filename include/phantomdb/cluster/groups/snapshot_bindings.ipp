@@ -41,6 +41,7 @@ void group_snapshot::read_own_replicas() const {
     map_ = std::make_shared<group_map const>(group_map::read(root_));
     only_group_ = root_group;  // It never gets a time.
     for (auto const& replica : node_.replicas()) {
+        if (replica->history().is_retired()) continue;
         group_moment moment =
             replica->group() == root_group ? group_moment{root_, {}, {}, root_.lsn()} : replica->history().newest();
         install(replica->group(), replica, without_prepared(std::move(moment)));
@@ -242,7 +243,7 @@ group_snapshot::shared_binding group_snapshot::bind_locally(group_id group, read
         if (auto opened = open_as_it_is(node_, *replica)) return install(group, std::move(replica), *std::move(opened));
     }
     if (known == nullptr && replica->shard().epoch() == 0) {
-        if (mode_ != read_mode::attempt) return nullptr;
+        if (mode_ != read_mode::attempt || replica->history().is_retired()) return nullptr;
         // An attempt on a replica that lacks this node's own last commit of the key would only fail.
         group_moment moment = replica->history().newest();
         auto const is_behind = [&](std::string const& key) {

@@ -216,6 +216,7 @@ void reset_lost_group_shard(session_core& session, std::uint64_t number) {
     }
     give_up_feeds(session.shared, *session.transaction(), group);
     session.transaction()->erase(cluster::group_record_key(group));
+    session.transaction()->erase(cluster::retired_replicas_key(group));
 }
 
 void release_group_replicas(session_core& session, raft::node_id number, bool accepts_loss) {
@@ -234,24 +235,27 @@ void release_group_replicas(session_core& session, raft::node_id number, bool ac
         bool const is_late = waited > patience;
         group_survey const survey(session.shared);
         auto const only_serves_readers = [&](cluster::group_id group) {
-            cluster::group_facts const& facts = survey.facts.at(group);
-            return is_running && can_spare_node(root, survey.map->groups().at(group), facts, number) &&
-                   std::ranges::count(facts.actual->members, number, cluster::number_of) == 0;
+            cluster::group_record const& record = survey.map->groups().at(group);
+            return std::ranges::all_of(record.replicas | std::views::keys, [&](raft::node_id id) {
+                return cluster::number_of(id) != number || record.retired.contains(id);
+            });
         };
         auto const holds_up = [&](auto const& entry) {
             auto const& [group, record] = entry;
             cluster::group_facts const& facts = survey.facts.at(group);
             if (std::ranges::count(record.replicas | std::views::keys, number, cluster::number_of) == 0) return false;
             if (!is_running && accepts_loss && !facts.has_leader) return false;
-            if (only_serves_readers(group)) return !accepts_loss;
+            if (only_serves_readers(group)) return is_running && !accepts_loss;
             return (is_running && !is_late) || !can_spare_node(root, record, facts, number);
         };
         auto const needy = std::ranges::find_if(survey.map->groups(), holds_up);
         if (needy == survey.map->groups().end()) return;
         if (is_late && only_serves_readers(needy->first)) {
             throw error(errc::object_in_use, "open transactions may still read rows on " + node_called(number))
-                .with_hint("End the transactions that began before the node was drained. phantom.remove_node(" +
-                           std::to_string(number) + ", true) does not wait for them.");
+                .with_hint(
+                    "End the transactions that began before the node was drained, including this one. "
+                    "phantom.remove_node(" +
+                    std::to_string(number) + ", true) does not wait for them.");
         }
         if (is_late || (!survey.facts.at(needy->first).has_leader && waited > election)) {
             std::string const hint = is_running ? "Call phantom.drain_node, and wait until phantom.groups does not "

@@ -90,9 +90,8 @@ bool group_placer::round(cluster::group_picture const& root) {
     else at_rest_ = std::move(picture);
     retired_.clear();
     wanted_ = 0;
-    is_changing_ = std::ranges::any_of(planned, [](auto const& entry) {
-        return !entry.second.is_ready || entry.second.replicas.size() != entry.second.voters.size();
-    });
+    is_changing_ = std::ranges::any_of(
+        planned, [](auto const& entry) { return !entry.second.is_ready || entry.second.has_leaving_members(); });
     return has_changes;
 }
 
@@ -175,6 +174,10 @@ void group_placer::add_facts(cluster::groups_state& picture, cluster::group_map 
     for (auto& [group, facts] : picture.facts) {
         cluster::member_picture const* const leader = root.find(facts.leader);
         facts.has_leader = facts.has_leader && leader != nullptr && leader->is_heard;
+        // The plan would replace a leader's replica that the record still has under an earlier ID of its node.
+        if (auto const record = picture.groups.find(group); record != picture.groups.end())
+            facts.has_leader =
+                facts.has_leader && std::ranges::count(record->second.replicas | std::views::values, facts.leader) > 0;
     }
     cluster::group_records empty = map.groups();
     for (cluster::group_shard const& shard : map.shards()) empty.erase(shard.group);
@@ -208,11 +211,11 @@ void group_placer::retain_read_replicas(cluster::groups_state& picture, cluster:
     std::optional<cluster::group_time> now;
     for (auto const& [group, record] : picture.groups) {
         cluster::group_facts& facts = picture.facts[group];
-        if (!facts.actual) continue;
         cluster::group_time oldest = cluster::newest_time;
         for (raft::node_id const id : record.voters) {
-            if (!facts.actual->voters.contains(id)) continue;
-            if (!now && !votes_since_.contains({group, id})) now = node.times().issue().time;
+            bool const is_known = votes_since_.contains({group, id});
+            if (!is_known && (!facts.actual || !facts.actual->voters.contains(id))) continue;
+            if (!is_known && !now) now = node.times().issue().time;
             oldest = std::min(oldest, votes_since_.try_emplace({group, id}, now.value_or(0)).first->second);
         }
         for (auto const& [id, host] : record.replicas) {
@@ -269,12 +272,15 @@ void group_placer::commit(cluster::group_records const& before, cluster::group_r
         if (after.contains(group)) continue;
         give_up_feeds(shared_, transaction, group);  // Unless the group is lost, it is drained and this does nothing.
         transaction.erase(cluster::group_record_key(group));
+        transaction.erase(cluster::retired_replicas_key(group));
     }
     for (auto const& [group, record] : after) {
         auto const old = before.find(group);
         if (old == before.end()) transaction.put(cluster::last_group_key(), cluster::big_endian(group));
-        if (old == before.end() || old->second != record)
-            transaction.put(cluster::group_record_key(group), codec::pack(record));
+        if (old != before.end() && old->second == record) continue;
+        transaction.put(cluster::group_record_key(group), codec::pack(record));
+        if (record.retired.empty()) transaction.erase(cluster::retired_replicas_key(group));
+        else transaction.put(cluster::retired_replicas_key(group), codec::pack(record.retired));
     }
     transaction.commit();
     if (were_ready != are_ready) may_change_ready_at_ = {};

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/group_health.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/group_requests.hpp>
 
+#include <algorithm>
 #include <map>
 #include <memory>
+#include <utility>
 
 namespace phantomdb::sql {
 
@@ -24,13 +27,26 @@ struct group_survey {
                                                                       cluster::group_map const& map,
                                                                       replica_reports const& reports) {
         std::map<cluster::group_id, cluster::group_facts> facts;
+        std::map<raft::node_id, raft::node_id> hosts;  // The keys are node numbers.
         for (auto const& [host, replicas] : reports) {
+            hosts[cluster::number_of(host)] = host;
             for (cluster::replica_report const& report : replicas) {
                 if (report.is_lost) facts[report.group].lost.insert(report.id);
             }
         }
         for (auto const& [group, record] : map.groups()) {
-            facts[group].has_leader = groups.has_leader(group);
+            bool const is_given_up = groups.root().shard().stored().get(cluster::given_up_key(group)).has_value();
+            for (auto const& [id, node] : record.replicas) {
+                auto const is_this = [wanted = std::pair(group, id)](cluster::replica_report const& report) {
+                    return std::pair(report.group, report.id) == wanted;
+                };
+                auto const host = hosts.find(cluster::number_of(node));
+                if (!reports.contains(node) && host != hosts.end() &&
+                    std::ranges::none_of(reports.at(host->second), is_this))
+                    facts[group].missing.insert(id);
+                if (is_given_up) facts[group].lost.insert(id);
+            }
+            facts[group].has_leader = !is_given_up && groups.has_leader(group);
             if (facts[group].has_leader) facts[group].leader = groups.leader_of(group);
             cluster::replica_report const* const leader = leader_report(reports, group);
             if (leader != nullptr && leader->has_final_members) facts[group].actual = {leader->members, leader->voters};

@@ -101,7 +101,9 @@ void fill_raft_groups(system_rows& rows) {
         cluster::group_facts const& facts = survey.facts.at(group);
         cluster::replica_report const* const report = leader_report(survey.reports, group);
         std::set<raft::node_id> nodes;
-        for (auto const& [id, host] : record.replicas) nodes.insert(host);
+        for (auto const& [id, host] : record.replicas) {
+            if (!record.retired.contains(id)) nodes.insert(host);
+        }
         rows.add(group, node_number(facts.leader), node_numbers(nodes),
                  node_numbers(cluster::holding_nodes(record, facts)),
                  cluster::name_of(cluster::health_of(status.picture, record, facts)), shards[group],
