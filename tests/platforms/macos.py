@@ -1,7 +1,7 @@
 """Compiles PhantomDB against the headers of macOS and libc++, which zig carries. Nothing is linked or run.
 
 macos.py short FOLDER     the page's program and the engine, for Apple silicon
-macos.py long FOLDER      those for Intel; every header but LINUX_HEADERS, and the SQL library for Apple silicon
+macos.py long FOLDER      those for Intel; every header but LINUX_HEADERS, the libraries and both programs for Apple silicon
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ CORE_LIBRARIES = ["lz4.h", "zstd.h", "zstd_errors.h"]
 SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h", "libstemmer.h"]
 SQL_LIBRARIES += ["zlib.h", "zconf.h", "zip.h", "zipconf.h", "expat.h", "expat_external.h", "sqlite3.h", "brotli"]
 SQL_LIBRARIES += ["snappy.h", "snappy-c.h", "snappy-stubs-public.h"]
+TOOL_LIBRARIES = ["CLI", "histedit.h", "postgresql", "xlsxwriter", "xlsxwriter.h"]
 # Fibers, and what includes them: phantomdb::testing is built on Linux alone.
 LINUX_HEADERS = {"include/phantomdb/sim/fiber.hpp", "include/phantomdb/testing/simulation/simulated_world.hpp"}
 
@@ -53,19 +54,30 @@ def core_compiles(work: pathlib.Path, processor: str) -> bool:
     return compiles(work, processor, "core.cpp", ["phantomdb/phantomdb.ipp", "app.cpp"])
 
 
-def everything_compiles(work: pathlib.Path) -> bool:
+def prepare_sql(work: pathlib.Path) -> None:
     common.users_folder(work)
-    link_libraries(work, CORE_LIBRARIES + SQL_LIBRARIES)
+    link_libraries(work, CORE_LIBRARIES + SQL_LIBRARIES + TOOL_LIBRARIES)
     for header in (*INCLUDE.glob("openssl/*.h"), *INCLUDE.glob("*-linux-gnu/openssl/*.h")):
         common.link(work / "deps" / "openssl" / header.name, header)
+
+
+def program_compiles(work: pathlib.Path, name: str) -> bool:
+    prepare_sql(work)
+    sources = sorted(str(path) for path in (common.PROJECT / "tools" / name).glob("*.cpp"))
+    return compiles(work, "arm64", f"{name}.cpp", sources, "-isystemdeps/postgresql")
+
+
+def everything_compiles(work: pathlib.Path) -> bool:
+    prepare_sql(work)
     headers = sorted({str(path.relative_to(work)) for path in (work / "include").rglob("*.hpp")} - LINUX_HEADERS)
-    units = ["phantomdb/phantomdb.ipp", "phantomdb/sql.ipp"]
+    units = ["phantomdb/phantomdb.ipp", "phantomdb/sql.ipp", "phantomdb/client.ipp"]
     subprocess.run(["cmake", "-Dgenerated_folder=deps", "-P", common.PROJECT / "cmake/embed_console.cmake"], cwd=work, check=True)
     return compiles(work, "arm64", "everything.cpp", headers + units, "-D__THROW=")  # Debian's crypt.h expects that of glibc
 
 
 def long_form(work: pathlib.Path) -> bool:
-    return all([everything_compiles(work), core_compiles(work, "x86_64")])
+    programs = [program_compiles(work, name) for name in ("phantomd", "phantomsql")]
+    return all([*programs, everything_compiles(work), core_compiles(work, "x86_64")])
 
 
 if __name__ == "__main__":

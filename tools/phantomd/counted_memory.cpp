@@ -1,25 +1,27 @@
 // Replaces `operator new` and `delete` of phantomd, so that the memory of its statements is counted and limited (phantomdb.query_memory).
+#include <phantomdb/env/allocator.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 
-#include <malloc.h>
-
+#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <new>
 
 namespace {
 
+using phantomdb::env::allocation_size;
 using phantomdb::env::memory_gauge;
 
 void* counted(void* given) noexcept {
-    if (given == nullptr || memory_gauge::take(static_cast<std::int64_t>(::malloc_usable_size(given)))) return given;
+    if (given == nullptr || memory_gauge::take(static_cast<std::int64_t>(allocation_size(given)))) return given;
     std::free(given);
     return nullptr;
 }
 
 void* take(std::size_t size) noexcept { return counted(std::malloc(size == 0 ? 1 : size)); }
 void* take(std::size_t size, std::align_val_t alignment) noexcept {
-    auto const boundary = static_cast<std::size_t>(alignment);
+    // macOS refuses smaller alignments.
+    auto const boundary = std::max(static_cast<std::size_t>(alignment), sizeof(void*));
     return counted(std::aligned_alloc(boundary, (size + boundary - 1) / boundary * boundary));
 }
 
@@ -32,7 +34,7 @@ void* take_or_throw(How... how) {
 
 void give(void* taken) noexcept {
     if (taken == nullptr) return;
-    memory_gauge::give(static_cast<std::int64_t>(::malloc_usable_size(taken)));
+    memory_gauge::give(static_cast<std::int64_t>(allocation_size(taken)));
     std::free(taken);
 }
 

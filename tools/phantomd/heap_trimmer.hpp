@@ -1,6 +1,7 @@
 /// @file Defines `heap_trimmer`, which returns freed memory to the system so that the resident size follows the use.
 #pragma once
 
+#include <phantomdb/env/allocator.hpp>
 #include <phantomdb/env/heap.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 
@@ -16,23 +17,24 @@ namespace phantomd {
 /// process would grow by the peak of each connection.
 class heap_trimmer {
 public:
-    heap_trimmer() {
-#if defined(__GLIBC__)
-        // By default both thresholds rise to tens of megabytes, and trimming skips the ends of threads' heaps.
-        ::mallopt(M_MMAP_THRESHOLD, 4 << 20);
-        ::mallopt(M_TRIM_THRESHOLD, 8 << 20);
-#endif
+    heap_trimmer() { phantomdb::env::limit_heap_thresholds(); }
+    heap_trimmer(heap_trimmer const&) = delete;
+    heap_trimmer& operator=(heap_trimmer const&) = delete;
+    ~heap_trimmer() {
+        {
+            std::lock_guard const hold(mutex_);
+            is_stopping_ = true;
+        }
+        stopped_.notify_one();
+        thread_.join();
     }
 
 private:
-    static void run(std::stop_token const& stop) {
+    void run() {
         using phantomdb::env::memory_gauge;
-        std::mutex mutex;
-        std::condition_variable_any never;
-        std::unique_lock hold(mutex);
+        std::unique_lock hold(mutex_);
         std::int64_t peak = 0;
-        for (int waits = 0;
-             !never.wait_for(hold, stop, std::chrono::milliseconds(100), [&] { return stop.stop_requested(); });) {
+        for (int waits = 0; !stopped_.wait_for(hold, std::chrono::milliseconds(100), [&] { return is_stopping_; });) {
             std::int64_t const used = memory_gauge::total(), limit = memory_gauge::limit();
             peak = std::max(peak, used);
             waits = peak - used > std::min(limit / 16, std::int64_t{32} << 20) ? waits + 1 : 0;
@@ -43,7 +45,10 @@ private:
         }
     }
 
-    std::jthread thread_{run};
+    std::mutex mutex_;
+    std::condition_variable stopped_;
+    bool is_stopping_ = false;
+    std::thread thread_{[this] { run(); }};  // The libc++ of macOS has no std::jthread.
 };
 
 }  // namespace phantomd

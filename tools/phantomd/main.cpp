@@ -2,6 +2,7 @@
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/env/address.hpp>
+#include <phantomdb/env/descriptors.hpp>
 #include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/background_log.hpp>
@@ -25,7 +26,6 @@
 
 #include <CLI/CLI.hpp>
 
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -386,14 +386,6 @@ sql::instance open_store(command_line& line, server::event_log& log, server::bac
     return sql::instance::open(line.data, std::move(options));
 }
 
-/// Files that are kept open (those of LSM tables) and clients take descriptors; shells often allow 1024 where the system has more to give.
-void allow_descriptors() {
-    rlimit allowed{};
-    if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0) return;
-    allowed.rlim_cur = allowed.rlim_max;
-    ::setrlimit(RLIMIT_NOFILE, &allowed);
-}
-
 /// The last of a clean stop. A log that is not put away is replayed by the next start, so this may fail.
 void put_log_away(sql::instance& store, server::event_log& log) {
     try {
@@ -557,7 +549,7 @@ int main(int argument_count, char* arguments[]) {
         return app.exit(said) == 0 ? 0 : 1;
     }
     std::signal(SIGPIPE, SIG_IGN);
-    allow_descriptors();
+    phantomdb::env::raise_open_file_limit();  // LSM tables and clients can need more than the usual 1024.
     if (line.ping)
         return ping(line.ping->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *line.ping);
     if (!line.check.empty()) {

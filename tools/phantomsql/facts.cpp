@@ -2,6 +2,8 @@
 
 #include "queries.hpp"
 
+#include <phantomdb/base/float_from_chars.hpp>
+
 #include <algorithm>
 #include <charconv>
 #include <cmath>
@@ -32,7 +34,7 @@ std::string string_literal(std::string const& text) {
 
 double number_in(cell const& text) {
     double number = 0;
-    if (text) std::from_chars(text->data(), text->data() + text->size(), number);
+    if (text) phantomdb::float_from_chars(text->data(), text->data() + text->size(), number);
     return std::isfinite(number) ? number : 0;
 }
 

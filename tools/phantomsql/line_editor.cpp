@@ -9,9 +9,10 @@
 #include "text_width.hpp"
 #include "words.hpp"
 
+#include <phantomdb/env/doorbell.hpp>
+
 #include <histedit.h>
 #include <poll.h>
-#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -39,18 +40,10 @@ struct editor_state {
     bool is_pasting = false;
 } editing;
 
-int const interrupts = ::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+phantomdb::env::doorbell const interrupts;
 
 /// This handler may run on any thread.
-void on_interrupt(int) {
-    std::uint64_t const one = 1;
-    [[maybe_unused]] auto const written = ::write(interrupts, &one, sizeof one);
-}
-
-bool take_interrupt() {
-    std::uint64_t count = 0;
-    return ::read(interrupts, &count, sizeof count) > 0;
-}
+void on_interrupt(int) { interrupts.ring(); }
 
 char* current_prompt(EditLine*) { return editing.prompt.data(); }
 
@@ -122,9 +115,9 @@ int read_character(EditLine* editor, wchar_t* character) {
     bool const is_painted = !editing.is_interrupted && ::poll(&input, 1, 0) == 0;
     if (is_painted) paint_line();
     for (std::mbstate_t state{};;) {
-        pollfd waiting[]{{STDIN_FILENO, POLLIN, 0}, {interrupts, POLLIN, 0}};
+        pollfd waiting[]{{STDIN_FILENO, POLLIN, 0}, {interrupts.descriptor(), POLLIN, 0}};
         if (!editing.is_interrupted && ::poll(waiting, 2, news_interval_ms) < 0 && errno != EINTR) return -1;
-        if (take_interrupt()) editing.is_interrupted = true;
+        if (interrupts.clear()) editing.is_interrupted = true;
         if (editing.is_interrupted) {
             *character = L'\n';
             return 1;
@@ -275,7 +268,7 @@ line_editor::~line_editor() {
 }
 
 std::optional<std::string> line_editor::read(std::string const& prompt) {
-    take_interrupt();  // This one was meant for the previous line.
+    interrupts.clear();  // This one was meant for the previous line.
     editing.is_interrupted = false;
     editing.prompt = prompt;
     editing.columns = screen().columns;

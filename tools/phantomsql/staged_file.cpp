@@ -1,5 +1,7 @@
 #include "staged_file.hpp"
 
+#include <phantomdb/env/descriptors.hpp>
+
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -52,9 +54,7 @@ staged_file::staged_file(std::string const& path) : path_(link_target(std::files
     std::filesystem::path directory = std::filesystem::path(path_).parent_path();
     if (exists && ::access(directory.c_str(), W_OK) != 0) directory = temporary_directory();
     mode_t const mode = exists ? 0600 : 0666;
-    // A file without a name can get one only through /proc.
-    if (::access("/proc/self/fd", X_OK) == 0)
-        descriptor_ = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, mode);
+    descriptor_ = phantomdb::env::open_unnamed_file(directory, mode);
     if (descriptor_ >= 0) return;
     temporary_path_ = hidden_name_in(directory);
     descriptor_ = ::open(temporary_path_.c_str(), O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, mode);
@@ -77,8 +77,7 @@ bool staged_file::take_place() {
     }
     if (temporary_path_.empty()) {
         std::string const name = hidden_name_in(std::filesystem::path(path_).parent_path());
-        std::string const unnamed = "/proc/self/fd/" + std::to_string(descriptor_);
-        if (::linkat(AT_FDCWD, unnamed.c_str(), AT_FDCWD, name.c_str(), AT_SYMLINK_FOLLOW) != 0) return false;
+        if (!phantomdb::env::link_unnamed_file(descriptor_, name)) return false;
         temporary_path_ = name;
     }
     if (std::rename(temporary_path_.c_str(), path_.c_str()) != 0) return false;

@@ -2,9 +2,12 @@
 
 #include "outside.hpp"
 
+#include <phantomdb/base/float_from_chars.hpp>
+
 #include <algorithm>
 #include <charconv>
 #include <cstdlib>
+#include <type_traits>
 
 namespace phantomsql {
 namespace {
@@ -27,8 +30,11 @@ std::string take_single_quoted(std::string const& text, std::size_t& at) {
 
 template <class Number>
 bool parse_whole(std::string const& word, Number& number) {
-    auto const [end, failure] = std::from_chars(word.data(), word.data() + word.size(), number);
-    return failure == std::errc() && end == word.data() + word.size();
+    char const* const end = word.data() + word.size();
+    std::from_chars_result result{};
+    if constexpr (std::is_floating_point_v<Number>) result = phantomdb::float_from_chars(word.data(), end, number);
+    else result = std::from_chars(word.data(), end, number);
+    return result.ec == std::errc() && result.ptr == end;
 }
 
 }  // namespace

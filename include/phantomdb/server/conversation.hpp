@@ -11,7 +11,7 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
-#include <phantomdb/server/doorbell.hpp>
+#include <phantomdb/env/doorbell.hpp>
 #include <phantomdb/server/event_log.hpp>
 #include <phantomdb/server/faults.hpp>
 #include <phantomdb/server/transport.hpp>
@@ -106,8 +106,9 @@ private:
     client_faults* faults_;
     conversation_options options_;
     std::shared_ptr<sql::prepared_statement const> unnamed_;  ///< the session knows those with names
-    setting_values reported_, changed_;     ///< what the client was told, and what it has not been told yet
-    std::shared_ptr<doorbell const> bell_;  ///< from the first LISTEN on; shared with the session, which lives longer
+    setting_values reported_, changed_;  ///< what the client was told, and what it has not been told yet
+    std::shared_ptr<env::doorbell const>
+        bell_;  ///< from the first LISTEN on; shared with the session, which lives longer
     bind_message bind_;
     std::size_t binds_read_ahead_ = 0;  ///< that are still to come
     arena values_;

@@ -77,7 +77,7 @@ bool conversation::wait_listening(std::chrono::milliseconds limit) {
     using std::chrono::milliseconds;
     if (channel_.has_unread()) return true;
     if (!bell_) {
-        bell_ = std::make_shared<doorbell const>();
+        bell_ = std::make_shared<env::doorbell const>();
         session_.on_notification([bell = bell_] { bell->ring(); });
     }
     auto const until = std::chrono::steady_clock::now() + limit;

@@ -1,4 +1,4 @@
-/// @file Defines `doorbell`, by which any thread wakes one that waits for its client.
+/// @file Defines `doorbell`, by which any thread wakes one that waits in `poll`.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
@@ -11,7 +11,7 @@
 
 #include <cstdint>
 
-namespace phantomdb::server {
+namespace phantomdb::env {
 
 /// A descriptor that is readable from `ring` until `clear`. Thread-safe; nothing blocks.
 class doorbell {
@@ -35,13 +35,18 @@ public:
     doorbell(doorbell const&) = delete;
     doorbell& operator=(doorbell const&) = delete;
 
+    /// A signal handler may call it.
     void ring() const noexcept {
         std::uint64_t const once = 1;
         [[maybe_unused]] auto const written = ::write(ends_[1], &once, sizeof once);  // a full pipe is readable already
     }
-    void clear() const noexcept {
+    /// Returns whether it has rung.
+    bool clear() const noexcept {
         std::uint64_t rings[64];  // an eventfd gives their sum in the first
-        while (::read(ends_[0], rings, sizeof rings) == sizeof rings) continue;
+        auto count = ::read(ends_[0], rings, sizeof rings);
+        bool const has_rung = count > 0;
+        while (count == sizeof rings) count = ::read(ends_[0], rings, sizeof rings);
+        return has_rung;
     }
     int descriptor() const { return ends_[0]; }
 
@@ -49,4 +54,4 @@ private:
     int ends_[2] = {-1, -1};  // to read and to write
 };
 
-}  // namespace phantomdb::server
+}  // namespace phantomdb::env
