@@ -38,9 +38,9 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
 
     find_program(MOLD mold)
     find_program(LLD NAMES ld.lld ld.lld-19 ld.lld-18 ld.lld-17 ld.lld-16)
-    if(MOLD)
+    if(MOLD AND NOT APPLE)  # Both linkers write ELF files.
         add_link_options(-fuse-ld=mold)
-    elseif(LLD AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+    elseif(LLD AND NOT APPLE AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
         add_link_options(--ld-path=${LLD})
     endif()
 endif()

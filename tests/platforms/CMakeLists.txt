@@ -13,3 +13,8 @@ foreach(system windows macos)
              COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${system}.py" short "${PROJECT_BINARY_DIR}/platforms")
     set_tests_properties(platforms.${system} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+# platforms.without_apt   tools/bootstrap names what is missing, and calls Homebrew on macOS.
+if(TARGET phantomd)
+    add_test(NAME platforms.without_apt COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/without_apt.py")
+endif()
