@@ -233,7 +233,7 @@ public:
         cost_ledger idle(placement, costs_);
         idle.add_background();
         predicted_capacity result{0, idle.spent().front() / budget, true};
-        for (double step = 1 << 26; step >= 1; step /= 2) {
+        for (int step = 1 << 26; step >= 1; step /= 2) {
             std::vector<double> const spent = cost_ledger(idle).add_work(work_, result.commit_rate + step).spent();
             if (std::ranges::max(spent) <= budget) result.commit_rate += step;
             else result.is_root_limit = spent.front() > budget;

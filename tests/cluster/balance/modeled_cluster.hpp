@@ -65,7 +65,7 @@ public:
     /// Runs until nothing happens, although every shard may move and the samples are new.
     balance_effort settle() {
         constexpr std::size_t quiet_rounds = (periods + 2) * rounds_per_period;
-        constexpr std::size_t most_rounds = 24 * 3600 * 2;
+        constexpr std::size_t most_rounds = std::size_t{24} * 3600 * 2;
         groups_.begin_event();
         changes_ = 0;
         std::size_t const start = rounds_;
