@@ -54,7 +54,8 @@ private:
     /// Throws 57P03 if the participants that answer cannot tell.
     outcome find_outcome(commit_id id, std::vector<group_id> const& participants);
     /// Throws 57P03 unless all participants have applied the outcome.
-    void announce(commit_id id, std::vector<group_id> const& participants, outcome decided);
+    void announce(commit_id id, std::vector<group_id> const& participants, outcome decided,
+                  std::optional<milliseconds> patience = {});
     std::shared_ptr<delivery> deliver(commit_id id, std::vector<group_id> const& participants,
                                       std::optional<outcome> known);
     bool is_abandoned(commit_id id, commit_record const& record);

@@ -66,14 +66,17 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
                                                                         std::optional<outcome> known) {
     auto const progress = std::make_shared<delivery>();
     auto keep_trying = [this, id, participants, known]() mutable {
-        for (;; node_.pause(node_.limits().report_interval)) {
+        auto const is_given_up = [&](group_id group) { return was_removed(node_.root().shard().stored(), group); };
+        for (std::optional<milliseconds> patience;; node_.pause(node_.limits().report_interval)) {
             try {
+                // If a participant is given up before any other has the outcome, recovery aborts the commit. So each
+                // retry first looks for that, and then sends the outcome only once.
+                if (patience) node_.root().catch_up();
+                if (patience && std::ranges::any_of(participants, is_given_up)) known.reset();
                 if (!known) known = find_outcome(id, participants);
-                return announce(id, participants, *known);
+                return announce(id, participants, *known, patience);
             } catch (error const&) {
-                // A participant has no leader, or no disk space. If it is given up before any other has the outcome,
-                // recovery aborts the commit, and this node must not deliver the opposite.
-                if (known && *known) known.reset();
+                patience = milliseconds(0);  // A participant has no leader, or no disk space.
             }
         }
     };
@@ -118,19 +121,21 @@ two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::ve
     return std::ranges::max(records, {}, &commit_record::time).time;
 }
 
-void two_phase_commits::announce(commit_id id, std::vector<group_id> const& participants, outcome decided) {
+void two_phase_commits::announce(commit_id id, std::vector<group_id> const& participants, outcome decided,
+                                 std::optional<milliseconds> patience) {
     std::string const request = codec::pack(outcome_request{id, decided});
     std::span<group_id const> others = participants;
     std::optional<storage::lsn_type> root_position;
     if (decided && others.front() == root_group) {
-        root_position = codec::unpack<storage::lsn_type>(node_.ask(root_group, group_request_kind::outcome, request));
+        root_position = codec::unpack<storage::lsn_type>(
+            node_.ask(root_group, group_request_kind::outcome, request, nullptr, patience));
         others = others.subspan(1);
     }
     std::vector<char> is_applied(others.size());
     node_.in_parallel(others.size(), [&](std::size_t i) {
         try {
             if (!was_removed(node_.root().shard().stored(), others[i]))
-                node_.ask(others[i], group_request_kind::outcome, request);
+                node_.ask(others[i], group_request_kind::outcome, request, nullptr, patience);
             is_applied[i] = 1;
         } catch (std::exception const&) {
             is_applied[i] = 0;
