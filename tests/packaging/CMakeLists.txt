@@ -6,7 +6,7 @@
 #     packaging.chart     the Helm chart's pods and jobs, as processes
 set(checks service parent scripts chart)
 is_due(due CMakeLists.txt LICENSE cmake/ console/dist/assets/licences deploy/debian/ deploy/systemd/ tests/packaging/ tools/bootstrap
-       include/phantomdb/base/config.hpp)
+       tools/build_pg_query include/phantomdb/base/config.hpp)
 if(due)
     list(APPEND checks files)
 else()

@@ -187,7 +187,10 @@ public:
         auto const is_replaced = [&](auto const& entry) {
             auto const& [group, record] = entry;
             bool const is_led = calls_.groups().has_leader(group) && !is_earlier(calls_.groups().leader_of(group));
-            return record.is_ready && std::ranges::any_of(record.replicas | std::views::values, is_earlier) &&
+            auto const is_its_member = [&](auto const& replica) {
+                return is_earlier(replica.second) && !entry.second.retired.contains(replica.first);
+            };
+            return record.is_ready && std::ranges::any_of(record.replicas, is_its_member) &&
                    (record.voters.size() == 1 || !is_led);
         };
         if (calls_.groups().is_active() && std::ranges::any_of(calls_.groups().map()->groups(), is_replaced))

@@ -237,7 +237,10 @@ private:
         auto copying = static_cast<std::size_t>(std::ranges::count_if(ids, is_copying));
         std::size_t const most_copying = std::max<std::size_t>(nodes_.size() / 4, 2);
         for (auto const& [group, record] : groups_) {
-            if (copying < most_copying && !record.is_surplus && is_settled(group) && improve(group)) ++copying;
+            // A move back to its node would delete a retired replica.
+            if (copying < most_copying && !record.is_surplus && is_settled(group) && record.retired.empty() &&
+                improve(group))
+                ++copying;
         }
     }
 

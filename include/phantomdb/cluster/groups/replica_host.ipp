@@ -196,7 +196,7 @@ private:
             // Other replicas cannot reach it until the map has this incarnation. A sole replica must not wait for that,
             // because the map may be locked by a commit that needs its vote.
             auto const& members = map.groups().at(group).replicas;
-            if (members.at(id) != root_.id() && members.size() > 1) continue;
+            if (members.at(id) != root_.id() && members.size() > map.groups().at(group).retired.size() + 1) continue;
             local_replica local{id, nullptr};
             try {
                 if (was_removed(root_store_.stored(), group))

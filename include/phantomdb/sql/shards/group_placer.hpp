@@ -57,6 +57,7 @@ private:
     std::map<cluster::group_id, emptying> emptied_;
     // By group and Raft ID: the voter has the states of all snapshots from this time on.
     std::map<std::pair<cluster::group_id, raft::node_id>, cluster::group_time> votes_since_;
+    std::set<cluster::group_id> seen_groups_;
     replica_reports reports_;
     cluster::group_records reported_for_;  // The reports were gathered after these records were committed.
     clock::time_point reported_at_, may_change_ready_at_;

@@ -211,16 +211,22 @@ void group_placer::retain_read_replicas(cluster::groups_state& picture, cluster:
     std::optional<cluster::group_time> now;
     for (auto const& [group, record] : picture.groups) {
         cluster::group_facts& facts = picture.facts[group];
+        // Without a retired replica, the voters that this leader inherits can serve all open snapshots.
+        bool const is_inherited =
+            facts.actual && seen_groups_.insert(group).second && record.retired.empty() && record.voters.size() > 1;
         cluster::group_time oldest = cluster::newest_time;
         for (raft::node_id const id : record.voters) {
             bool const is_known = votes_since_.contains({group, id});
             if (!is_known && (!facts.actual || !facts.actual->voters.contains(id))) continue;
-            if (!is_known && !now) now = node.times().issue().time;
+            if (is_inherited) votes_since_[{group, id}] = 0;
+            else if (!is_known && !now) now = node.times().issue().time;
             oldest = std::min(oldest, votes_since_.try_emplace({group, id}, now.value_or(0)).first->second);
         }
         for (auto const& [id, host] : record.replicas) {
-            bool const is_running = root.find(host) != nullptr && root.find(host)->is_heard && !facts.lost.contains(id);
-            if (is_running && !record.voters.contains(id) && node.reports().may_read(std::nullopt, oldest))
+            bool const may_serve = root.find(host) != nullptr && !root.find(host)->is_overdue &&
+                                   !facts.lost.contains(id) && !facts.missing.contains(id);
+            if (may_serve && oldest != 0 && !record.voters.contains(id) &&
+                node.reports().may_read(std::nullopt, oldest))
                 facts.retained.insert(id);
         }
     }
