@@ -155,7 +155,9 @@ TEST_CASE("a founder that has lost files never runs again, and is replaced") {
     for (int restarts = 0; restarts < 2; ++restarts) {
         nodes.stop(3);
         nodes.start(3);
-        REQUIRE(comes_true([&] { return nodes[3].host->statuses().size() == 4; }));
+        // A replica is reported without a term until the host has tried to open it.
+        auto const was_tried = [](replica_report const& local) { return local.is_lost || local.term != 0; };
+        REQUIRE(comes_true([&] { return std::ranges::count_if(nodes[3].host->statuses(), was_tried) == 4; }));
         for (replica_report const& local : nodes[3].host->statuses()) CHECK(local.is_lost == (local.group != 4));
     }
     for (group_id group = 1; group <= 3; ++group) {
