@@ -36,12 +36,12 @@ struct group_survey {
         }
         for (auto const& [group, record] : map.groups()) {
             bool const is_given_up = groups.root().shard().stored().get(cluster::given_up_key(group)).has_value();
-            for (auto const& [id, node] : record.replicas) {
+            for (auto const& [id, owner] : record.replicas) {
                 auto const is_this = [wanted = std::pair(group, id)](cluster::replica_report const& report) {
                     return std::pair(report.group, report.id) == wanted;
                 };
-                auto const host = hosts.find(cluster::number_of(node));
-                if (!reports.contains(node) && host != hosts.end() &&
+                auto const host = hosts.find(cluster::number_of(owner));
+                if (!reports.contains(owner) && host != hosts.end() &&
                     std::ranges::none_of(reports.at(host->second), is_this))
                     facts[group].missing.insert(id);
                 if (is_given_up) facts[group].lost.insert(id);
