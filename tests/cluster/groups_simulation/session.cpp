@@ -149,7 +149,10 @@ void session::define(table of, bool truncates) {
     row_key const key = definition_of(of);
     row_value const newest = value_of(transaction_.latest(key.bytes()));
     if (newest.version != definition_version(of)) {
-        if (is_read_committed()) throw violation("a snapshot lacks DDL although the table is locked");
+        if (is_read_committed()) {
+            groups().confirm_reads(transaction_, false);  // It throws if the lock was lost with its leader.
+            throw violation("a snapshot lacks DDL although the table is locked");
+        }
         throw error(errc::serialization_failure, "the table was changed");
     }
     record_.effects.locked_versions.try_emplace(key, newest.version);
