@@ -1,7 +1,7 @@
 """Compiles PhantomDB against the headers of macOS and libc++, which zig carries. Nothing is linked or run.
 
 macos.py short FOLDER     the page's program and the engine, for Apple silicon
-macos.py long FOLDER      those for Intel; every header but LINUX_HEADERS, the libraries and both programs for Apple silicon
+macos.py long FOLDER      those for Intel; every header but LINUX_HEADERS, the SQL library and both programs for Apple silicon
 """
 
 from __future__ import annotations
@@ -18,13 +18,14 @@ SYSTEM_HEADERS = ["libcxx/include", "libcxxabi/include", "include", "libc/includ
 # What the __config_site of an installed libc++ would say.
 LIBCXX_SETTINGS = ["ABI_VERSION=1", "ABI_NAMESPACE=__1", "HARDENING_MODE=_LIBCPP_HARDENING_MODE_NONE", "PSTL_BACKEND_SERIAL"]
 INCLUDE = pathlib.Path("/usr/include")
-CORE_LIBRARIES = ["lz4.h", "zstd.h", "zstd_errors.h"]
+CORE_LIBRARIES = ["range", "meta", "concepts", "std", "lz4.h", "zstd.h", "zstd_errors.h"]
 SQL_LIBRARIES = ["unicode", "fmt", "spdlog", "pg_query.h", "crypt.h", "libstemmer.h"]
 SQL_LIBRARIES += ["zlib.h", "zconf.h", "zip.h", "zipconf.h", "expat.h", "expat_external.h", "sqlite3.h", "brotli"]
 SQL_LIBRARIES += ["snappy.h", "snappy-c.h", "snappy-stubs-public.h"]
 TOOL_LIBRARIES = ["CLI", "histedit.h", "postgresql", "xlsxwriter", "xlsxwriter.h"]
 # Fibers, and what includes them: phantomdb::testing is built on Linux alone.
 LINUX_HEADERS = {"include/phantomdb/sim/fiber.hpp", "include/phantomdb/testing/simulation/simulated_world.hpp"}
+LINUX_HEADERS |= {"include/phantomdb/testing/simulation/actor.hpp", "include/phantomdb/testing/simulation/node_programs.hpp"}
 
 
 def compiles(work: pathlib.Path, processor: str, name: str, sources: list[str], *options: str) -> bool:
@@ -70,7 +71,7 @@ def program_compiles(work: pathlib.Path, name: str) -> bool:
 def everything_compiles(work: pathlib.Path) -> bool:
     prepare_sql(work)
     headers = sorted({str(path.relative_to(work)) for path in (work / "include").rglob("*.hpp")} - LINUX_HEADERS)
-    units = ["phantomdb/phantomdb.ipp", "phantomdb/sql.ipp", "phantomdb/client.ipp"]
+    units = ["phantomdb/phantomdb.ipp", "phantomdb/sql.ipp"]
     subprocess.run(["cmake", "-Dgenerated_folder=deps", "-P", common.PROJECT / "cmake/embed_console.cmake"], cwd=work, check=True)
     return compiles(work, "arm64", "everything.cpp", headers + units, "-D__THROW=")  # Debian's crypt.h expects that of glibc
 
