@@ -211,9 +211,9 @@ void group_placer::retain_read_replicas(cluster::groups_state& picture, cluster:
     std::optional<cluster::group_time> now;
     for (auto const& [group, record] : picture.groups) {
         cluster::group_facts& facts = picture.facts[group];
-        // Without a retired replica, the voters that this leader inherits can serve all open snapshots.
-        bool const is_inherited =
-            facts.actual && seen_groups_.insert(group).second && record.retired.empty() && record.voters.size() > 1;
+        // Without a retired or leaving replica, the voters that this leader inherits can serve all open snapshots.
+        bool const is_inherited = facts.actual && seen_groups_.insert(group).second && record.retired.empty() &&
+                                  !record.has_leaving_members() && record.voters.size() > 1;
         cluster::group_time oldest = cluster::newest_time;
         for (raft::node_id const id : record.voters) {
             bool const is_known = votes_since_.contains({group, id});
