@@ -71,8 +71,9 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
             try {
                 // If a participant is given up before any other has the outcome, recovery aborts the commit. So each
                 // retry first looks for that, and then sends the outcome only once.
-                if (patience) node_.root().catch_up();
-                if (patience && std::ranges::any_of(participants, is_given_up)) known.reset();
+                bool const may_change = patience && (!known || *known);  // An abort is final.
+                if (may_change) node_.root().catch_up();
+                if (may_change && std::ranges::any_of(participants, is_given_up)) known.reset();
                 if (!known) known = find_outcome(id, participants);
                 return announce(id, participants, *known, patience);
             } catch (error const&) {
