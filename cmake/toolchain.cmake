@@ -38,9 +38,11 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
 
     find_program(MOLD mold)
     find_program(LLD NAMES ld.lld ld.lld-19 ld.lld-18 ld.lld-17 ld.lld-16)
-    if(MOLD AND NOT APPLE)  # Both linkers write ELF files.
+    if(APPLE OR WIN32 OR CMAKE_CROSSCOMPILING OR DEFINED ENV{PHANTOMDB_CONDA})
+        # These keep the compiler's own linker.
+    elseif(MOLD)
         add_link_options(-fuse-ld=mold)
-    elseif(LLD AND NOT APPLE AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+    elseif(LLD AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
         add_link_options(--ld-path=${LLD})
     endif()
 endif()
@@ -65,6 +67,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     if(PHANTOMDB_SANITIZE MATCHES "thread")  # fences inside Asio, beside which there are locks
         target_compile_options(phantomdb_strict INTERFACE -Wno-tsan)
     endif()
+endif()
+
+if(NOT CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64)$")  # Fused operations would round differently from x86-64.
+    target_compile_options(phantomdb_strict INTERFACE -ffp-contract=off)
 endif()
 
 if(PHANTOMDB_SANITIZE)

@@ -63,6 +63,7 @@
 #include <phantomdb/cluster/root_role.ipp>
 #include <phantomdb/cluster/transport.ipp>
 #include <phantomdb/cluster/wire.ipp>
+#include <phantomdb/env/sockets.ipp>
 #include <phantomdb/exec/compiler/executable.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_changes.ipp>
 #include <phantomdb/exec/compiler/plan_compiler_constants.ipp>

@@ -7,7 +7,10 @@ import tempfile
 TREE = {
     "base/config.hpp": "#include <vector>\n",
     "value/type.hpp": "#include <phantomdb/base/config.hpp>\n#include <phantomdb/value/other.hpp>\n",
-    "value/other.hpp": "#pragma once\n",
+    "value/other.hpp": "#ifndef _WIN32\n",
+    "env/native.hpp": "#if defined(__APPLE__)\n",
+    "codec/peer.hpp": "#include <phantomdb/sim/disk.hpp>\n",
+    "sim/disk.hpp": "\n",
     "env/file.hpp": "// first\n#include <phantomdb/value/type.hpp>\n",
     "base/up.hpp": "#include <phantomdb/query/ir.hpp>\n",
     "query/ir.hpp": '#include "phantomdb/base/config.hpp"\n#  include <phantomdb/phantomdb.hpp>\n',
@@ -24,8 +27,9 @@ TREE = {
     "phantomdb.hpp": "#include <phantomdb/query/ir.hpp>\n",
 }
 EXPECTED = [
-    "include/phantomdb/base/up.hpp:1: 'base/up.hpp' (rank 0) includes 'query/ir.hpp' (rank 4)",
-    "include/phantomdb/env/file.hpp:2: 'env/file.hpp' (rank 1) includes 'value/type.hpp' (rank 1)",
+    "include/phantomdb/base/up.hpp:1: 'base/up.hpp' (rank 0) includes 'query/ir.hpp' (rank 5)",
+    "include/phantomdb/codec/peer.hpp:1: 'codec/peer.hpp' (rank 3) includes 'sim/disk.hpp' (rank 3)",
+    "include/phantomdb/env/file.hpp:2: 'env/file.hpp' (rank 1) includes 'value/type.hpp' (rank 2)",
     "include/phantomdb/exec/gone.ipp:1: 'exec/gone.ipp' includes 'value/gone.hpp', which does not exist",
     "include/phantomdb/exec/operators/up.hpp:1: 'exec/operators/up.hpp' (subfolder rank 0) includes 'exec/vector/chunk.hpp' (subfolder rank 1)",
     "include/phantomdb/exec/typed/peer.hpp:2: 'exec/typed/peer.hpp' (subfolder rank 2) includes 'exec/spread/part.hpp' (subfolder rank 2)",
@@ -35,7 +39,8 @@ EXPECTED = [
     "include/phantomdb/query/ir.hpp:2: 'query/ir.hpp' includes the umbrella 'phantomdb.hpp'",
     "include/phantomdb/sql/parse/ast.hpp:1: 'sql/parse/ast.hpp' (subfolder rank 0) includes 'sql/session/core.hpp' (subfolder rank 3)"
     " through 'sql/shared.hpp'",
-    "10 include(s) against the layers",
+    "include/phantomdb/value/other.hpp:1: a condition on the operating system belongs in env/, or in the program's platform.cpp",
+    "12 line(s) against the layers",
 ]
 
 checker = pathlib.Path(__file__).resolve().parents[2] / "tools" / "check_layers"

@@ -4,7 +4,7 @@
 #include <phantomdb.h>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 
 #include <cstddef>
 #include <string>

@@ -2,7 +2,6 @@
 #include <phantomdb/env/allocator.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 
-#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <new>
@@ -10,6 +9,7 @@
 namespace {
 
 using phantomdb::env::allocation_size;
+using phantomdb::env::heap_block_of;
 using phantomdb::env::memory_gauge;
 
 void* counted(void* given) noexcept {
@@ -20,9 +20,8 @@ void* counted(void* given) noexcept {
 
 void* take(std::size_t size) noexcept { return counted(std::malloc(size == 0 ? 1 : size)); }
 void* take(std::size_t size, std::align_val_t alignment) noexcept {
-    // macOS refuses smaller alignments.
-    auto const boundary = std::max(static_cast<std::size_t>(alignment), sizeof(void*));
-    return counted(std::aligned_alloc(boundary, (size + boundary - 1) / boundary * boundary));
+    void* const memory = phantomdb::env::allocate_aligned(size, static_cast<std::size_t>(alignment));
+    return counted(heap_block_of(memory)) != nullptr ? memory : nullptr;
 }
 
 template <class... How>
@@ -57,11 +56,11 @@ void operator delete(void* taken) noexcept { give(taken); }
 void operator delete[](void* taken) noexcept { give(taken); }
 void operator delete(void* taken, std::size_t) noexcept { give(taken); }
 void operator delete[](void* taken, std::size_t) noexcept { give(taken); }
-void operator delete(void* taken, std::align_val_t) noexcept { give(taken); }
-void operator delete[](void* taken, std::align_val_t) noexcept { give(taken); }
-void operator delete(void* taken, std::size_t, std::align_val_t) noexcept { give(taken); }
-void operator delete[](void* taken, std::size_t, std::align_val_t) noexcept { give(taken); }
+void operator delete(void* taken, std::align_val_t) noexcept { give(heap_block_of(taken)); }
+void operator delete[](void* taken, std::align_val_t) noexcept { give(heap_block_of(taken)); }
+void operator delete(void* taken, std::size_t, std::align_val_t) noexcept { give(heap_block_of(taken)); }
+void operator delete[](void* taken, std::size_t, std::align_val_t) noexcept { give(heap_block_of(taken)); }
 void operator delete(void* taken, std::nothrow_t const&) noexcept { give(taken); }
 void operator delete[](void* taken, std::nothrow_t const&) noexcept { give(taken); }
-void operator delete(void* taken, std::align_val_t, std::nothrow_t const&) noexcept { give(taken); }
-void operator delete[](void* taken, std::align_val_t, std::nothrow_t const&) noexcept { give(taken); }
+void operator delete(void* taken, std::align_val_t, std::nothrow_t const&) noexcept { give(heap_block_of(taken)); }
+void operator delete[](void* taken, std::align_val_t, std::nothrow_t const&) noexcept { give(heap_block_of(taken)); }

@@ -2,7 +2,7 @@
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/env/address.hpp>
-#include <phantomdb/env/descriptors.hpp>
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/background_log.hpp>
@@ -21,8 +21,8 @@
 #include "heap_trimmer.hpp"
 #include "maintenance.hpp"
 #include "ping.hpp"
+#include "platform.hpp"
 #include "subscriptions.hpp"
-#include "supervisor.hpp"
 
 #include <CLI/CLI.hpp>
 
@@ -33,7 +33,6 @@
 #include <cerrno>
 #include <charconv>
 #include <chrono>
-#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -175,7 +174,7 @@ void stop_at_end_of_input() {
         char ignored[256];
         for (ssize_t count = 1; count > 0 || (count < 0 && errno == EINTR);)
             count = ::read(STDIN_FILENO, ignored, sizeof ignored);
-        ::kill(::getpid(), SIGTERM);
+        request_stop();
     }).detach();
 }
 
@@ -342,7 +341,7 @@ std::shared_ptr<cluster::replica_options const> replica_of(cluster::cluster_opti
     // A node that cannot take part must not look as if it did.
     return server::logged_replica(std::move(member), log, [&line] {
         line.node_failed = true;
-        ::kill(::getpid(), SIGTERM);
+        request_stop();
     });
 }
 
@@ -427,12 +426,11 @@ std::string psql_command(server::listener const& listener, server::listener_opti
 }
 
 int serve(command_line& line, server::event_log& log) {
-    std::signal(SIGHUP, SIG_IGN);  // until clients are served there is nothing to read again
-    heed_signals_as_first_process();
+    set_startup_signals();
     phantomd::heap_trimmer const trimmer;
     auto const begun = std::chrono::steady_clock::now();
     auto const data = std::filesystem::absolute(line.data).string();
-    log.write(log_level::info, "starting", {{"version", version_text}, {"pid", ::getpid()}, {"data", data}});
+    log.write(log_level::info, "starting", {{"version", version_text}, {"pid", env::process_id()}, {"data", data}});
     std::error_code unreadable;  // Opening the directory reports this.
     bool const is_first_start = !std::filesystem::exists(line.data / "log", unreadable) &&
                                 !std::filesystem::exists(line.data / "store", unreadable);
@@ -540,6 +538,7 @@ void warn_of_unused_options(CLI::App const& app, std::string_view task, std::set
 }  // namespace
 
 int main(int argument_count, char* arguments[]) {
+    prepare_process();
     command_line line;
     CLI::App app;
     describe(app, line);
@@ -548,8 +547,6 @@ int main(int argument_count, char* arguments[]) {
     } catch (CLI::ParseError const& said) {
         return app.exit(said) == 0 ? 0 : 1;
     }
-    std::signal(SIGPIPE, SIG_IGN);
-    phantomdb::env::raise_open_file_limit();  // LSM tables and clients can need more than the usual 1024.
     if (line.ping)
         return ping(line.ping->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *line.ping);
     if (!line.check.empty()) {
@@ -571,7 +568,7 @@ int main(int argument_count, char* arguments[]) {
     server::event_log log(line.format, line.level);
     try {
         if (line.ends_archiving || !line.archive.empty())
-            log_archive::choose_for_server(line.data, line.archive, cluster_of(line).has_value());
+            log_archive::choose_for_server(line.data.string(), line.archive, cluster_of(line).has_value());
         return serve(line, log);
     } catch (error const& failure) {
         log.write(log_level::error, "failed",

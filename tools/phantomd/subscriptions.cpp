@@ -1,11 +1,10 @@
 #include "subscriptions.hpp"
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/env/sockets.hpp>
 #include <phantomdb/sql/replication/subscriber.hpp>
 
 #include <libpq-fe.h>
-
-#include <poll.h>
 
 #include <algorithm>
 #include <atomic>
@@ -85,8 +84,9 @@ private:
             int const unsent = PQflush(connection);
             if (unsent < 0) fail("08006", "lost the connection to the publisher");
             if (unsent == 0 && PQisBusy(connection) == 0) return {PQgetResult(connection), &PQclear};
-            pollfd socket{PQsocket(connection), static_cast<short>(POLLIN | (unsent != 0 ? POLLOUT : 0)), 0};
-            if (::poll(&socket, 1, 100) > 0) last_sign = std::chrono::steady_clock::now();
+            if (phantomdb::env::wait_for_sockets(std::chrono::milliseconds(100),
+                                                 {PQsocket(connection), true, unsent != 0}))
+                last_sign = std::chrono::steady_clock::now();
             if (PQconsumeInput(connection) == 0) fail("08006", "lost the connection to the publisher");
             if (stop.is_raised() || std::chrono::steady_clock::now() - last_sign > silence_limit)
                 throw error(sqlstate{"08006"}, "the publisher does not answer");

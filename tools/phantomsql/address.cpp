@@ -25,6 +25,10 @@ bool is_url(std::string const& text) {
     return text.rfind("postgresql://", 0) == 0 || text.rfind("postgres://", 0) == 0;
 }
 
+bool has_separator(std::string const& text) {
+    return text.find('/') != text.npos || text.find(char{fs::path::preferred_separator}) != text.npos;
+}
+
 bool is_directory(std::string const& value) {
     std::error_code ignored;
     return fs::is_directory(value, ignored);
@@ -44,8 +48,7 @@ bool sets_connection_parameter(std::string const& text) {
 bool means_server(std::string const& where) {
     if (is_url(where)) return true;
     if (where.find('=') == where.npos) return false;
-    return where.find('/') == where.npos ||
-           (!is_directory(where) && (parse(where) || sets_connection_parameter(where)));
+    return !has_separator(where) || (!is_directory(where) && (parse(where) || sets_connection_parameter(where)));
 }
 
 /// Returns a connection string with the shell's defaults for what neither the environment nor a service file sets.
@@ -129,7 +132,7 @@ address find_address(arguments& given) {
     bool const server_options = !given.host.empty() || !given.port.empty() || !given.user.empty();
     if (given.where && !means_server(*given.where)) {
         if (!server_options) return {*given.where, false, given.database};
-        if (is_directory(*given.where) || given.where->find('/') != std::string::npos)
+        if (is_directory(*given.where) || has_separator(*given.where))
             throw std::invalid_argument("-h, -p and -U are for servers, and '" + *given.where + "' is a directory");
         given.database = *given.where;  // psql -h HOST DATABASE
         given.where.reset();

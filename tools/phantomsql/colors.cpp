@@ -1,6 +1,6 @@
 #include "colors.hpp"
 
-#include <unistd.h>
+#include "platform.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -12,12 +12,7 @@ bool wants_color() {
     return color_choice.value_or(refusal == nullptr || *refusal == '\0');
 }
 
-bool has_escapes(int descriptor) {
-    char const* const terminal = std::getenv("TERM");
-    return terminal != nullptr && *terminal != '\0' && std::string_view(terminal) != "dumb" && isatty(descriptor) != 0;
-}
-
-bool has_color(int descriptor) { return wants_color() && has_escapes(descriptor); }
+bool has_color(int descriptor) { return wants_color() && platform::has_escapes(descriptor); }
 
 std::string styled(std::string_view text, std::string_view style) {
     if (text.empty() || style.empty()) return std::string(text);

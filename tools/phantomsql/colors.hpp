@@ -20,8 +20,6 @@ inline std::optional<bool> color_choice;
 bool wants_color();
 /// Returns whether colors are wanted, and the descriptor is a terminal that can show them.
 bool has_color(int descriptor);
-/// Returns whether the descriptor is a terminal that understands ANSI escape sequences.
-bool has_escapes(int descriptor);
 
 std::string styled(std::string_view text, std::string_view style);
 /// Removes what `styled` has added.

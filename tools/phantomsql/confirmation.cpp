@@ -1,10 +1,9 @@
 #include "confirmation.hpp"
 
+#include "platform.hpp"
+
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
-
-#include <termios.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <vector>
@@ -55,7 +54,7 @@ bool confirm_statement(shell& sh, std::string const& statement) {
         std::puts("The statement was not run.");
         // Statements that were pasted behind this one may depend on it.
         was_interrupted = true;
-        tcflush(STDIN_FILENO, TCIFLUSH);
+        platform::discard_typed_input();
         return false;
     }
     return true;

@@ -4,6 +4,7 @@
 #include "result_values.hpp"
 #include "target.hpp"
 
+#include <phantomdb/env/environment.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/value/text_io.hpp>
@@ -132,7 +133,9 @@ public:
         for (auto const& one : session_.take_notifications()) list.push_back({one->sender, one->channel, one->payload});
         return list;
     }
-    bool needs_working_directory() const override { return !directory_.empty() && !directory_.starts_with('/'); }
+    bool needs_working_directory() const override {
+        return !directory_.empty() && !phantomdb::env::is_absolute(directory_);
+    }
     std::string description() const override {
         if (directory_.empty())
             return "You are using database \"" + database_ + "\" in memory; it ends with this shell.";

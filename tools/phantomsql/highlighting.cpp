@@ -1,6 +1,7 @@
 #include "highlighting.hpp"
 
 #include "colors.hpp"
+#include "platform.hpp"
 #include "words.hpp"
 
 #include <phantomdb/catalog/token_reader.hpp>
@@ -62,8 +63,10 @@ std::optional<painted_rows> paint_rows(drawn_line const& line) {
         length = std::mbrtowc(&character, &line.text[at], line.text.size() - at, &state);
         if (length == 0 || length > line.text.size()) return {};
         bool const is_newline = character == L'\n', is_tab = character == L'\t';
-        if (!is_newline && !is_tab && ::wcwidth(character) <= 0) return {};
-        std::size_t const width = is_newline ? 0 : is_tab ? 8 - column % 8 : std::size_t(::wcwidth(character));
+        if (!is_newline && !is_tab && platform::character_width(static_cast<char32_t>(character)) <= 0) return {};
+        std::size_t const width = is_newline ? 0
+                                  : is_tab   ? 8 - column % 8
+                                             : std::size_t(platform::character_width(static_cast<char32_t>(character)));
         if (column + width > line.screen_columns) {
             if (is_tab) return {};
             next_row();

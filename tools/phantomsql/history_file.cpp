@@ -1,5 +1,7 @@
 #include "history_file.hpp"
 
+#include "platform.hpp"
+
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -18,7 +20,7 @@ void write_history_entries(std::string const& path, std::span<std::string const>
         std::replace(entry.begin(), entry.end(), '\n', saved_line_end);
         text.append(entry).append("\n");
     }
-    int const file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | mode, 0600);
+    int const file = platform::open_descriptor(path, O_WRONLY | O_CREAT | mode, 0600);
     if (file < 0) return;
     [[maybe_unused]] auto const written = ::write(file, text.data(), text.size());
     ::close(file);

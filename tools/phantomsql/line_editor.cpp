@@ -6,6 +6,7 @@
 #include "highlighting.hpp"
 #include "history_file.hpp"
 #include "outside.hpp"
+#include "platform.hpp"
 #include "text_width.hpp"
 #include "words.hpp"
 
@@ -243,7 +244,7 @@ bool may_hold_password(std::string const& statement) {
 }  // namespace
 
 line_editor::line_editor(std::string history_file, editor_hooks hooks) : history_file_(std::move(history_file)) {
-    editing.has_escapes = has_escapes(STDOUT_FILENO);
+    editing.has_escapes = platform::has_escapes(STDOUT_FILENO);
     editing.hooks = std::move(hooks);
     editing.editor = el_init("phantomsql", stdin, stdout, stderr);
     editing.entries = history_init();
@@ -297,6 +298,8 @@ void line_editor::remember(std::string const& statement) {
     ::history(editing.entries, &event, H_ENTER, statement.c_str());
     if (!may_hold_password(statement)) append_to_history_file(history_file_, statement);
 }
+
+bool line_editor::completes() { return true; }
 
 std::string line_editor::history() {
     std::string text;

@@ -37,6 +37,8 @@ public:
     /// One entry, of any number of lines. It is in the file at once, unless it may hold a password.
     void remember(std::string const& statement);
     static std::string history();
+    /// Returns whether Tab completes words in this build.
+    static bool completes();
 
 private:
     std::string history_file_;

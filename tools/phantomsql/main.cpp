@@ -5,6 +5,7 @@
 #include "commands.hpp"
 #include "dump.hpp"
 #include "facts.hpp"
+#include "platform.hpp"
 #include "prompt.hpp"
 #include "queries.hpp"
 #include "report_text.hpp"
@@ -12,7 +13,6 @@
 
 #include <unistd.h>
 
-#include <clocale>
 #include <cstdlib>
 #include <iostream>
 
@@ -115,7 +115,8 @@ outcome open_and_run(invocation const& asked) {
         std::cerr << "phantomsql: " << message << "\n";
         return outcome::lost;
     }
-    bool const is_interactive = isatty(0) != 0 && isatty(1) != 0 && !only_looks && !asked.dump && !asked.has_script();
+    bool const is_interactive =
+        platform::is_terminal(0) && platform::is_terminal(1) && !only_looks && !asked.dump && !asked.has_script();
     auto to = !where             ? open_in_memory()
               : where->is_server ? connect_to_server(where->where)
                                  : open_directory(*where, is_interactive, asked.dump || asked.writes_header());
@@ -130,9 +131,7 @@ outcome open_and_run(invocation const& asked) {
 }  // namespace
 
 int main(int argc, char** argv) {
-    // Results are UTF-8 in any locale, and their widths have to be known.
-    std::setlocale(LC_CTYPE, "");
-    if (MB_CUR_MAX == 1) std::setlocale(LC_CTYPE, "C.UTF-8");
+    platform::prepare_process();
     invocation asked;
     if (auto const status = read_command_line(argc, argv, asked)) return *status;
     try {

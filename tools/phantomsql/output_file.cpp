@@ -1,14 +1,12 @@
 #include "output_file.hpp"
 
+#include "platform.hpp"
 #include "protected_files.hpp"
 #include "words.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <csignal>
 #include <system_error>
 #include <utility>
 
@@ -18,21 +16,6 @@ namespace {
 constexpr std::size_t output_block_bytes = std::size_t{1} << 16;
 
 int open_pipes = 0;
-
-/// Devices, pipes and the names of open descriptors cannot be replaced by another file.
-bool needs_direct_writes(std::string const& name) {
-    struct stat status{};
-    return name == "/dev/stdout" || name == "/dev/stderr" || name.starts_with("/dev/fd/") ||
-           name.starts_with("/proc/") || (::stat(name.c_str(), &status) == 0 && !S_ISREG(status.st_mode));
-}
-
-std::FILE* open_stream(std::string const& name) {
-    // NOLINTNEXTLINE(bugprone-command-processor): The user has typed this command line for the system's shell.
-    if (name.starts_with('|')) return popen(name.c_str() + 1, "we");
-    // The standard output may be a socket, which cannot be opened by name.
-    if (name == "/dev/stdout") return fdopen(::fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, 0), "w");
-    return std::fopen(name.c_str(), "wbe");
-}
 
 }  // namespace
 
@@ -54,20 +37,20 @@ output_file::output_file(std::string const& name, std::optional<binary_format> c
     require_fitting_name(name, contents);
     std::fflush(stdout);
     record_failure_of([&] {
-        if (!name.starts_with('|') && !needs_direct_writes(name)) {
+        if (!name.starts_with('|') && !platform::is_special_file(name)) {
             staged_.emplace(name);
             return;
         }
-        stream_ = open_stream(name);
+        stream_ = name.starts_with('|') ? platform::open_command(name.substr(1), /*writes_to_it=*/true)
+                                        : platform::open_stream(name, /*writes=*/true);
         if (stream_ == nullptr) throw std::system_error(errno, std::generic_category());
     });
     if (!failure_.empty()) throw command_error(failure_);
-    if (contents && stream_ != nullptr && isatty(fileno(stream_)) != 0) {
+    if (contents && stream_ != nullptr && platform::is_terminal(fileno(stream_))) {
         release();
         throw command_error("a terminal cannot show this format; name a file for it");
     }
-    // This is a handler, because other programs would inherit SIG_IGN.
-    if (name.starts_with('|') && open_pipes++ == 0) std::signal(SIGPIPE, [](int) {});
+    if (name.starts_with('|') && open_pipes++ == 0) platform::tolerate_closed_pipes(true);
 }
 
 output_file::~output_file() {
@@ -136,7 +119,7 @@ bool output_file::release() {
     if (stream == nullptr) return true;
     if (!name_.starts_with('|')) return std::fclose(stream) == 0;
     int const status = pclose(stream);
-    if (--open_pipes == 0) std::signal(SIGPIPE, SIG_DFL);
+    if (--open_pipes == 0) platform::tolerate_closed_pipes(false);
     return status == 0;
 }
 

@@ -1,11 +1,13 @@
 #include "outside.hpp"
 
 #include "output_file.hpp"
+#include "platform.hpp"
 #include "typed_copy.hpp"
 #include "words.hpp"
 
-#include <sys/ioctl.h>
-#include <sys/wait.h>
+#include <phantomdb/env/clocks.hpp>
+
+#include <fcntl.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -35,12 +37,6 @@ std::string rest_of(std::FILE* file, std::size_t expected_size = 0) {
     return bytes;
 }
 
-std::string shell_word(std::string const& text) {
-    std::string word = "'";
-    for (char const c : text) word += c == '\'' ? "'\\''" : std::string(1, c);
-    return word + "'";
-}
-
 std::string from_environment(std::initializer_list<char const*> names, char const* otherwise) {
     for (char const* const name : names) {
         if (char const* const value = std::getenv(name)) return trimmed(value);
@@ -60,7 +56,7 @@ std::string contents_of(std::string const& path) {
     if (path == "-") return rest_of(stdin);
     std::error_code unknown;
     auto const size = std::filesystem::file_size(path, unknown);
-    std::unique_ptr<std::FILE, file_closer> const file(std::fopen(path.c_str(), "rbe"));
+    std::unique_ptr<std::FILE, file_closer> const file(platform::open_stream(path, /*writes=*/false));
     std::string bytes = file ? rest_of(file.get(), unknown ? 0 : size) : "";
     if (!file || std::ferror(file.get()) != 0)
         throw command_error("cannot read '" + path + "': " + std::strerror(errno));
@@ -69,15 +65,15 @@ std::string contents_of(std::string const& path) {
 
 int run_program(std::string const& line) {
     std::fflush(nullptr);
-    int const status = std::system(line.c_str());
-    if (status == -1) throw command_error(std::string("cannot start /bin/sh: ") + std::strerror(errno));
-    return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+    int const status = platform::run_command(line);
+    if (status == -1) throw command_error(std::string("cannot start the command: ") + std::strerror(errno));
+    return status;
 }
 
 std::string output_of(std::string const& line) {
     std::fflush(nullptr);
-    std::FILE* const program = popen(line.c_str(), "re");
-    if (program == nullptr) throw command_error(std::string("cannot start /bin/sh: ") + std::strerror(errno));
+    std::FILE* const program = platform::open_command(line, /*writes_to_it=*/false);
+    if (program == nullptr) throw command_error(std::string("cannot start the command: ") + std::strerror(errno));
     std::string text = rest_of(program);
     pclose(program);
     if (text.ends_with('\n')) text.pop_back();
@@ -85,17 +81,17 @@ std::string output_of(std::string const& line) {
 }
 
 void edit_file(std::string const& path) {
-    std::string const editor = from_environment({"PHANTOMSQL_EDITOR", "VISUAL", "EDITOR"}, "vi");
-    if (editor.empty() || run_program(editor + " " + shell_word(path)) != 0)
+    std::string const editor = from_environment({"PHANTOMSQL_EDITOR", "VISUAL", "EDITOR"}, platform::default_editor);
+    if (editor.empty() || run_program(editor + " " + platform::command_word(path)) != 0)
         throw command_error("the editor '" + editor + "' failed, so nothing is run");
 }
 
 std::string edited(std::string const& text) {
     struct draft_file {
-        std::string path = from_environment({"TMPDIR"}, "/tmp") + "/phantomsql.XXXXXX.sql";
+        std::string path = unused_name_in(temporary_directory(), "phantomsql.", ".sql");
         ~draft_file() { std::remove(path.c_str()); }
     } draft;
-    int const descriptor = mkstemps(draft.path.data(), 4);
+    int const descriptor = platform::open_descriptor(draft.path, O_CREAT | O_EXCL | O_WRONLY, 0600);
     if (descriptor < 0) throw command_error("cannot write '" + draft.path + "': " + std::strerror(errno));
     ::close(descriptor);
     output_file file(draft.path);
@@ -105,19 +101,11 @@ std::string edited(std::string const& text) {
     return contents_of(draft.path);
 }
 
-screen_size screen() {
-    winsize size{};
-    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return {};
-    return {size.ws_row, size.ws_col};
-}
-
 std::string const& pager_command() {
     static std::string const command = [] {
         std::string const line = from_environment({"PHANTOMSQL_PAGER", "PAGER"},
                                                   from_environment({"TERM"}, "dumb") == "dumb" ? "" : default_pager);
-        return line.empty() || output_of("command -v " + shell_word(line.substr(0, line.find(' ')))).empty()
-                   ? std::string()
-                   : line;
+        return line.empty() || !platform::is_installed(line.substr(0, line.find(' '))) ? std::string() : line;
     }();
     return command;
 }
@@ -141,10 +129,9 @@ bool ask_user(std::string const& question, std::string& answer) {
 }
 
 std::string time_now() {
-    std::time_t const now = std::time(nullptr);
-    std::tm parts{};
+    std::tm const now = phantomdb::env::local_calendar_time(std::time(nullptr));
     char text[32];
-    return {text, std::strftime(text, sizeof text, "%F %T", localtime_r(&now, &parts))};
+    return {text, std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S", &now)};
 }
 
 }  // namespace phantomsql

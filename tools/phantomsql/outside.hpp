@@ -1,6 +1,8 @@
 /// @file Defines what the shell uses of the system: files, other programs, the screen, Ctrl-C. All throw `command_error`.
 #pragma once
 
+#include "platform.hpp"
+
 #include <atomic>
 #include <csignal>
 #include <cstdio>
@@ -15,7 +17,7 @@ bool open_file(std::ifstream& in, std::string const& path);
 /// All of a file; of `-`, the standard input.
 std::string contents_of(std::string const& path);
 
-/// Runs a line with /bin/sh and gives its exit status.
+/// Runs a line with /bin/sh or cmd.exe and gives its exit status.
 int run_program(std::string const& line);
 /// What such a line prints, without the last line end.
 std::string output_of(std::string const& line);
@@ -23,11 +25,9 @@ void edit_file(std::string const& path);
 /// The text as the user's editor leaves it.
 std::string edited(std::string const& text);
 
-/// Of the standard output; zeros where that is no terminal, or does not tell.
-struct screen_size {
-    std::size_t rows = 0, columns = 0;
-};
-screen_size screen();
+using platform::screen_size;
+/// Returns the size of the standard output, or zeros if that is no terminal.
+inline screen_size screen() { return platform::screen_of(1); }
 inline constexpr char const* default_pager = "less -SX";
 /// The user's pager, else less. Empty where it is not installed.
 std::string const& pager_command();

@@ -1,11 +1,11 @@
 /// @file Defines `progress_line`, which shows long work on a terminal.
 #pragma once
 
+#include "platform.hpp"
 #include "text_width.hpp"
 
 #include <phantomdb/formats/reading.hpp>
 
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -18,7 +18,7 @@ namespace phantomsql {
 /// One line of the standard error that is rewritten in place. Nothing appears during the first quarter of a second.
 class progress_line {
 public:
-    explicit progress_line(bool is_quiet) : is_enabled_(!is_quiet && isatty(STDERR_FILENO) != 0) {}
+    explicit progress_line(bool is_quiet) : is_enabled_(!is_quiet && platform::is_terminal(STDERR_FILENO)) {}
     progress_line(progress_line const&) = delete;
     progress_line& operator=(progress_line const&) = delete;
     ~progress_line() { clear(); }
@@ -33,8 +33,8 @@ public:
         std::string const state =
             share < 0 ? std::to_string(seconds) + " s" : std::to_string(static_cast<int>(share * 100)) + "%";
         std::string name = phantomdb::formats::printable(subject);
-        winsize size{};
-        std::size_t const columns = ioctl(STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+        std::size_t columns = platform::screen_of(STDERR_FILENO).columns;
+        if (columns == 0) columns = 80;
         // A line that wraps cannot be rewritten, so a long name loses its start.
         while (!name.empty() && step.size() + display_width(name) + state.size() + 3 >= columns)
             name.erase(0, phantomdb::character_size(name[0]));

@@ -1,11 +1,11 @@
 #include "prompt.hpp"
 
 #include "highlighting.hpp"
+#include "platform.hpp"
 #include "typed_copy.hpp"
 
 #include <phantomdb/base/config.hpp>
 
-#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 #include <iostream>
@@ -13,7 +13,7 @@
 namespace phantomsql {
 namespace {
 
-constexpr char const* first_help = R"(Type SQL and end it with a semicolon. Tab completes, Ctrl-C cancels.
+constexpr char const* first_help = R"(Ctrl-C cancels.
 
   \d             list the tables; \d NAME describes one
   \import FILE   make a table of a CSV or JSON file
@@ -44,7 +44,8 @@ std::string with_backslash(std::string const& line) {
     if (word == "exit" || word == "quit") return "\\q";
     if (word.starts_with("help ")) return "\\" + word;
     if (word != "help" && word != "?") return line;
-    std::cout << first_help;
+    std::cout << "Type SQL and end it with a semicolon. " << (line_editor::completes() ? "Tab completes, " : "")
+              << first_help;
     return {};
 }
 
@@ -63,9 +64,7 @@ outcome interact(shell& sh) {
     if (std::string const file = own_file("PHANTOMSQL_RC", "~/.phantomsqlrc"); std::filesystem::exists(file, ignored))
         sh.run_file(file);
     sh.results.is_watched = true;
-    struct sigaction on_ctrl_c{};
-    on_ctrl_c.sa_handler = cancel_statement;
-    sigaction(SIGINT, &on_ctrl_c, nullptr);
+    platform::set_interrupt_handler(cancel_statement);
     for (bool stay = true; stay && sh.result() != outcome::lost;) {
         auto const line = editor.read(sh.prompt());
         was_interrupted = false;

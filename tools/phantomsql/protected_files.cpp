@@ -1,6 +1,9 @@
 #include "protected_files.hpp"
 
+#include "platform.hpp"
 #include "words.hpp"
+
+#include <phantomdb/env/paths.hpp>
 
 #include <algorithm>
 #include <filesystem>
@@ -22,7 +25,7 @@ files_of_run& known_files() {
 
 std::filesystem::path resolved_path(std::string const& path) {
     std::error_code ignored;
-    return std::filesystem::canonical(path, ignored);
+    return std::filesystem::exists(path, ignored) ? phantomdb::env::real_path(path) : "";
 }
 
 bool is_sqlite_database(std::string const& path) {
@@ -35,7 +38,7 @@ bool is_sqlite_database(std::string const& path) {
 }  // namespace
 
 void protect_input(std::string const& path) {
-    auto const file = resolved_path(path == "-" ? "/dev/stdin" : path);
+    auto const file = resolved_path(path == "-" ? platform::standard_input_path() : path);
     if (!file.empty() && !known_files().outputs.contains(file)) known_files().inputs.insert(file);
 }
 

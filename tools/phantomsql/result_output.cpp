@@ -1,5 +1,6 @@
 #include "result_output.hpp"
 
+#include "platform.hpp"
 #include "result_values.hpp"
 #include "typed_copy.hpp"
 
@@ -144,7 +145,7 @@ bool result_output::copy_in(std::string& bytes) {
                          : owner_.input.copy_rows != nullptr ? *owner_.input.copy_rows
                                                              : std::cin;
     bool script = copy_from == nullptr || copy_from_script;
-    bool const terminal = &from == &std::cin && isatty(0) != 0;
+    bool const terminal = &from == &std::cin && platform::is_terminal(0);
     if (terminal && !copy_begun_) typed_copy::begin();
     if (terminal && !copy_begun_ && !owner_.quiet) {
         std::puts(

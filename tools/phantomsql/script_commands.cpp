@@ -1,6 +1,7 @@
 // Variables, conditions, other scripts and other programs.
 
 #include "commands.hpp"
+#include "platform.hpp"
 
 #include <unistd.h>
 
@@ -30,7 +31,8 @@ void commands::prompt(command_call const& call) {
     auto const words = call.words();
     if (words.empty() || words.size() > 2) throw command_error("say \\prompt ['TEXT'] NAME");
     std::string answer;
-    if (isatty(0) != 0 ? !ask_user(words.size() == 2 ? words[0] : "", answer) : !std::getline(std::cin, answer))
+    if (platform::is_terminal(0) ? !ask_user(words.size() == 2 ? words[0] : "", answer)
+                                 : !std::getline(std::cin, answer))
         throw command_error("there was no answer");
     call.sh.set_variable(words.back(), answer);
 }
@@ -67,7 +69,7 @@ void commands::echo(command_call const& call) {
 }
 
 void commands::run_in_shell(command_call const& call) {
-    int const status = run_program(call.rest.empty() ? "exec \"${SHELL:-/bin/sh}\"" : call.rest);
+    int const status = run_program(call.rest.empty() ? platform::interactive_shell : call.rest);
     call.sh.set_variable("SHELL_EXIT_CODE", std::to_string(status));
     call.sh.set_variable("SHELL_ERROR", status == 0 ? "false" : "true");
 }

@@ -1,5 +1,6 @@
 // A server as a target, through libpq.
 
+#include "platform.hpp"
 #include "queries.hpp"
 #include "server_columns.hpp"
 #include "target.hpp"
@@ -57,9 +58,8 @@ public:
     server_target(std::string url, std::string const& database, std::string password)
         : url_(std::move(url)), password_(std::move(password)) {
         PGconn* attempt = log_in(database);
-        if (PQstatus(attempt) != CONNECTION_OK && PQconnectionNeedsPassword(attempt) != 0 && isatty(0) != 0) {
-            if (char const* const typed = getpass(("Password for user " + std::string(PQuser(attempt)) + ": ").c_str()))
-                password_ = typed;
+        if (PQstatus(attempt) != CONNECTION_OK && PQconnectionNeedsPassword(attempt) != 0 && platform::is_terminal(0)) {
+            password_ = platform::ask_password("Password for user " + std::string(PQuser(attempt)) + ": ");
             PQfinish(attempt);
             attempt = log_in(database);
         }

@@ -1,9 +1,10 @@
 #include "staged_file.hpp"
 
-#include <phantomdb/env/descriptors.hpp>
+#include "platform.hpp"
+
+#include <phantomdb/env/paths.hpp>
 
 #include <fcntl.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -30,34 +31,35 @@ std::filesystem::path link_target(std::filesystem::path path) {
 }
 
 std::string hidden_name_in(std::filesystem::path const& directory) {
-    return directory / (".phantomsql-" + std::to_string(std::random_device()()) + ".part");
+    return unused_name_in(directory.string(), ".phantomsql-", ".part");
 }
 
 }  // namespace
 
 void write_all(int descriptor, std::string_view bytes) {
     while (!bytes.empty()) {
-        ssize_t const count = ::write(descriptor, bytes.data(), bytes.size());
+        auto const count = platform::write_some(descriptor, bytes.data(), bytes.size());
         if (count < 0 && errno != EINTR) throw_errno();
         if (count > 0) bytes.remove_prefix(static_cast<std::size_t>(count));
     }
 }
 
-std::string temporary_directory() {
-    char const* const directory = std::getenv("TMPDIR");
-    return directory != nullptr && *directory != '\0' ? directory : "/tmp";
+std::string unused_name_in(std::string const& directory, std::string const& prefix, std::string const& suffix) {
+    return (std::filesystem::path(directory) / (prefix + std::to_string(std::random_device()()) + suffix)).string();
 }
 
-staged_file::staged_file(std::string const& path) : path_(link_target(std::filesystem::absolute(path))) {
+std::string temporary_directory() { return phantomdb::env::temporary_directory(); }
+
+staged_file::staged_file(std::string const& path) : path_(link_target(std::filesystem::absolute(path)).string()) {
     bool const exists = ::access(path_.c_str(), F_OK) == 0;
     if (exists ? ::access(path_.c_str(), W_OK) != 0 : errno != ENOENT) throw_errno();
-    std::filesystem::path directory = std::filesystem::path(path_).parent_path();
+    std::string directory = std::filesystem::path(path_).parent_path().string();
     if (exists && ::access(directory.c_str(), W_OK) != 0) directory = temporary_directory();
-    mode_t const mode = exists ? 0600 : 0666;
-    descriptor_ = phantomdb::env::open_unnamed_file(directory, mode);
+    int const mode = exists ? 0600 : 0666;
+    descriptor_ = platform::open_unnamed_file(directory, mode);
     if (descriptor_ >= 0) return;
     temporary_path_ = hidden_name_in(directory);
-    descriptor_ = ::open(temporary_path_.c_str(), O_CREAT | O_EXCL | O_RDWR | O_CLOEXEC, mode);
+    descriptor_ = platform::open_descriptor(temporary_path_, O_CREAT | O_EXCL | O_RDWR, mode);
     if (descriptor_ < 0) throw_errno();
 }
 
@@ -68,34 +70,34 @@ void staged_file::publish() {
 }
 
 bool staged_file::take_place() {
-    if (struct stat old{}; ::stat(path_.c_str(), &old) == 0) {
-        if (old.st_nlink > 1 || ::fchown(descriptor_, old.st_uid, old.st_gid) != 0 ||
-            ::fchmod(descriptor_, old.st_mode & 0777) != 0)
-            return false;
+    if (::access(path_.c_str(), F_OK) == 0) {
+        if (!platform::copy_privileges(path_, descriptor_)) return false;
         // Otherwise a power failure could leave neither the old contents nor the new.
-        if (::fsync(descriptor_) != 0) throw_errno();
+        if (!platform::sync_file(descriptor_)) throw_errno();
     }
     if (temporary_path_.empty()) {
         std::string const name = hidden_name_in(std::filesystem::path(path_).parent_path());
-        if (!phantomdb::env::link_unnamed_file(descriptor_, name)) return false;
+        if (!platform::link_unnamed_file(descriptor_, name)) return false;
         temporary_path_ = name;
     }
-    if (std::rename(temporary_path_.c_str(), path_.c_str()) != 0) return false;
+    std::error_code failure;
+    std::filesystem::rename(temporary_path_, path_, failure);
+    if (failure) return false;
     temporary_path_.clear();
     return true;
 }
 
 void staged_file::copy_into_place() {
-    int const destination = ::open(path_.c_str(), O_CREAT | O_TRUNC | O_WRONLY | O_CLOEXEC, 0666);
+    int const destination = platform::open_descriptor(path_, O_CREAT | O_TRUNC | O_WRONLY, 0666);
     if (destination < 0) throw_errno();
     try {
         char block[65536];
-        for (off_t offset = 0;;) {
-            ssize_t const count = ::pread(descriptor_, block, sizeof block, offset);
+        if (::lseek(descriptor_, 0, SEEK_SET) != 0) throw_errno();
+        for (;;) {
+            ssize_t const count = ::read(descriptor_, block, sizeof block);
             if (count < 0) throw_errno();
             if (count == 0) break;
             write_all(destination, {block, static_cast<std::size_t>(count)});
-            offset += count;
         }
     } catch (...) {
         ::close(destination);

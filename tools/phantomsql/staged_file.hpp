@@ -41,7 +41,10 @@ private:
 /// Writes all bytes. Throws `std::system_error`.
 void write_all(int descriptor, std::string_view bytes);
 
-/// Returns `$TMPDIR`, or else `/tmp`.
+/// Returns a path whose name has a random number between `prefix` and `suffix`.
+std::string unused_name_in(std::string const& directory, std::string const& prefix, std::string const& suffix);
+
+/// Returns `$TMPDIR`, or else the system's directory for temporary files.
 std::string temporary_directory();
 
 }  // namespace phantomsql

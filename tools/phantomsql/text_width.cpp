@@ -1,7 +1,8 @@
 #include "text_width.hpp"
 
+#include "platform.hpp"
+
 #include <cstdio>
-#include <cwchar>
 
 namespace phantomsql {
 namespace {
@@ -43,7 +44,7 @@ std::vector<std::string> lines_of(std::string_view text) {
 std::size_t display_width(std::string_view text) {
     std::size_t width = 0;
     for (std::size_t at = 0; at < text.size();) {
-        int columns = wcwidth(static_cast<wchar_t>(next_character(text, at)));
+        int columns = platform::character_width(next_character(text, at));
         if (columns > 0) width += static_cast<std::size_t>(columns);
     }
     return width;

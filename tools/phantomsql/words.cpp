@@ -1,6 +1,7 @@
 #include "words.hpp"
 
 #include "outside.hpp"
+#include "platform.hpp"
 
 #include <phantomdb/base/float_from_chars.hpp>
 
@@ -131,7 +132,7 @@ std::string lowered(std::string text) {
 
 std::string path_of(std::string const& word) {
     std::string const path = bare_name(word);
-    char const* const home = std::getenv("HOME");
+    char const* const home = platform::home_directory();
     return home != nullptr && (path == "~" || path.starts_with("~/")) ? home + path.substr(1) : path;
 }
 

@@ -1,5 +1,6 @@
 // Results as the sheets of an Excel workbook. libxlsxwriter keeps one row in memory and the others in temporary files.
 
+#include "platform.hpp"
 #include "staged_file.hpp"
 #include "table_writer.hpp"
 #include "text_width.hpp"
@@ -11,6 +12,7 @@
 #include <phantomdb/value/named_time_zone.hpp>
 
 #include <expat.h>
+#include <fcntl.h>
 #include <unistd.h>
 #include <xlsxwriter.h>
 #include <zip.h>
@@ -138,12 +140,10 @@ public:
     }
 
     void finish() override {
-        int const descriptor = ::mkstemp(path_.data());
+        int const descriptor = platform::open_descriptor(path_, O_CREAT | O_EXCL | O_WRONLY, 0600);
         if (descriptor < 0) throw workbook_failure(std::strerror(errno));
         ::close(descriptor);
         has_file_ = true;
-        // The library has a copy of the pattern, which is as long as the name. It opens the file only now.
-        path_.copy(const_cast<char*>(workbook_->filename), path_.size());
         // Some programs cannot read ZIP64, so only workbooks that may need it get it.
         off_t bytes = 0;
         for (lxw_worksheet const* const sheet : sheets_) bytes += ftello(sheet->optimize_tmpfile);
@@ -221,8 +221,8 @@ private:
 
     text_sink write_;
     std::string directory_ = temporary_directory();
-    /// It is a pattern until `finish`, so that a process that is killed earlier leaves no file.
-    std::string path_ = directory_ + "/phantomsql.XXXXXX";
+    /// Only `finish` creates the file, so a process that is killed earlier leaves none.
+    std::string path_ = unused_name_in(directory_, "phantomsql.", "");
     bool has_file_ = false;
     lxw_workbook* workbook_ = nullptr;  ///< It owns the sheets and the formats.
     std::vector<lxw_worksheet*> sheets_;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/client/channel.hpp>
 #include <phantomdb/client/errors.hpp>
+#include <phantomdb/env/keepalive.hpp>
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/generic/stream_protocol.hpp>
@@ -81,10 +82,7 @@ struct channel::state {
     void tune_tcp() {
         socket.set_option(asio::ip::tcp::no_delay(true));
         socket.set_option(asio::socket_base::keep_alive(true));
-#ifdef TCP_USER_TIMEOUT
-        for (auto const& [name, value] : {std::pair(TCP_KEEPIDLE, 10), {TCP_KEEPINTVL, 5}, {TCP_KEEPCNT, 3}})
-            ::setsockopt(socket.native_handle(), IPPROTO_TCP, name, &value, sizeof value);
-#endif
+        env::shorten_keepalive(socket.native_handle());
     }
 
     /// Keepalive does not cover unacknowledged bytes, so they have their own limit. That would also expire while a healthy
@@ -92,9 +90,7 @@ struct channel::state {
     void limit_acknowledgement(std::size_t size) {
         int const limit_ms = size < 32'768 ? 25'000 : 0;
         if (peer.is_local_socket() || std::exchange(acknowledgement_ms, limit_ms) == limit_ms) return;
-#ifdef TCP_USER_TIMEOUT
-        ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_USER_TIMEOUT, &limit_ms, sizeof limit_ms);
-#endif
+        env::limit_acknowledgement(socket.native_handle(), limit_ms);
     }
 
     static asio::ssl::context tls_context(address const& settings) {

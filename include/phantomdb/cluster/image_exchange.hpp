@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/frame.hpp>
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 
 #include <condition_variable>
 #include <deque>
@@ -50,7 +50,7 @@ private:
         node_id from = raft::nobody;
         std::uint64_t bytes = 0;
         std::uint32_t checksum = 0;
-        std::optional<env::posix::file_type> file;
+        std::optional<env::native::file_type> file;
     };
 
     void run_sending();
@@ -63,7 +63,7 @@ private:
     std::string folder_;
     node_id self_;
     callbacks back_;
-    env::posix environment_;
+    env::native environment_;
     mutable std::mutex mutex_;
     std::condition_variable wake_;
     bool stopping_ = false, busy_ = false, held_ = false;

@@ -4,7 +4,7 @@
 
 #include <phantomdb/cluster/entry_log.hpp>
 #include <phantomdb/cluster/replica.hpp>
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 
 #include <memory>
 #include <mutex>
@@ -13,7 +13,7 @@
 
 namespace phantomdb::cluster {
 
-using replica_log = entry_log<env::posix>;
+using replica_log = entry_log<env::native>;
 
 /// Gives a replica its identity, its network and its membership policy. The replica owns it. The implementations are
 /// `root_role` and `group_role`.

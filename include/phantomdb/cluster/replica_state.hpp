@@ -8,7 +8,7 @@
 #include <phantomdb/cluster/incarnation.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/replica_role.hpp>
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -24,7 +24,7 @@ namespace phantomdb::cluster {
 
 struct replica::state : std::enable_shared_from_this<replica::state> {
     using clock = std::chrono::steady_clock;
-    using member_type = group_member<entry_log<env::posix>, std::mt19937_64, std::condition_variable>;
+    using member_type = group_member<entry_log<env::native>, std::mt19937_64, std::condition_variable>;
 
     /// How long a leader goes on leading that is not done with storing and applying so many bytes: beyond 2 MB a second, its disk does
     /// not answer any more.
@@ -140,13 +140,13 @@ private:
     void make_image_if_needed();
     void tell_role(raft::soft_state now);
 
-    mutable env::posix environment_;
-    image_place<env::posix> place_;
+    mutable env::native environment_;
+    image_place<env::native> place_;
     std::unique_ptr<replica_role> const role_;
 
     mutable std::mutex mutex_;
     std::condition_variable wake_, stand_in_wake_;
-    std::optional<entry_log<env::posix>> log_;
+    std::optional<entry_log<env::native>> log_;
     std::optional<member_type> member_;
     state_machine* machine_ = nullptr;
     std::deque<raft::message> inbox_;

@@ -77,7 +77,7 @@ private:
     bool can_spare(std::vector<node_id> const& leaving, transport_statistics const& connections) const;
 
     replica::state* replica_ = nullptr;
-    env::posix environment_;
+    env::native environment_;
     node_file self_;
     // These three exist once the log is open.
     std::unique_ptr<transport> network_;

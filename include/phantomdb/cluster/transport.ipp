@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/callee.ipp>
 #include <phantomdb/cluster/caller.ipp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/env/sockets.hpp>
 
 #include <boost/asio/ip/v6_only.hpp>
 #include <boost/asio/post.hpp>
@@ -132,7 +133,7 @@ struct transport::state : shared_part {
             }
             endpoint.port(port);  // the addresses of one name share the port that was free
             auto& acceptor = acceptors.emplace_back(loop, endpoint.protocol());
-            acceptor.set_option(tcp::acceptor::reuse_address(true));
+            env::allow_rebinding(env::descriptor_of(acceptor));
             if (endpoint.address().is_v6()) acceptor.set_option(asio::ip::v6_only(true));
             acceptor.bind(endpoint, failed);
             if (!failed) acceptor.listen(asio::socket_base::max_listen_connections, failed);

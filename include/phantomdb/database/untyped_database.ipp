@@ -2,7 +2,6 @@
 #pragma once
 
 #include <phantomdb/base/array_view.hpp>
-#include <phantomdb/base/per_thread.hpp>
 #include <phantomdb/database/migration.hpp>
 #include <phantomdb/database/node_opener.hpp>
 #include <phantomdb/database/node_transactions.hpp>
@@ -11,6 +10,7 @@
 #include <phantomdb/database/typed_reads.hpp>
 #include <phantomdb/database/untyped_database.hpp>
 #include <phantomdb/database/work_engine.hpp>
+#include <phantomdb/env/per_thread.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -1,6 +1,8 @@
 /// @file Defines the uses of file descriptors that differ between POSIX systems.
 #pragma once
 
+#if !defined(_WIN32)
+
 #include <fcntl.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -36,3 +38,5 @@ inline bool link_unnamed_file(int descriptor, std::string const& path) {
 }
 
 }  // namespace phantomdb::env
+
+#endif

@@ -3,7 +3,9 @@
 
 #include <phantomdb/base/error.hpp>
 
-#if defined(__linux__)
+#if defined(_WIN32)
+#include <phantomdb/env/sockets.hpp>
+#elif defined(__linux__)
 #include <sys/eventfd.h>
 #endif
 #include <fcntl.h>
@@ -12,6 +14,31 @@
 #include <cstdint>
 
 namespace phantomdb::env {
+
+#if defined(_WIN32)
+
+/// Windows can poll only sockets, so this one sends datagrams to itself. The interface is described below.
+class doorbell {
+public:
+    doorbell() {
+        constexpr sqlstate insufficient_resources{"53000"};
+        if (descriptor() < 0) throw error(insufficient_resources, "no socket is left to wait for notifications");
+        socket_.set_nonblocking();
+    }
+
+    void ring() const noexcept { socket_.send("!"); }
+    bool clear() const noexcept {
+        bool has_rung = false;
+        for (char datagram[1]; socket_.receive(datagram).bytes > 0;) has_rung = true;
+        return has_rung;
+    }
+    int descriptor() const { return socket_.descriptor(); }
+
+private:
+    stream_socket socket_{detail::open_socket_to_itself()};
+};
+
+#else
 
 /// A descriptor that is readable from `ring` until `clear`. Thread-safe; nothing blocks.
 class doorbell {
@@ -53,5 +80,7 @@ public:
 private:
     int ends_[2] = {-1, -1};  // to read and to write
 };
+
+#endif
 
 }  // namespace phantomdb::env

@@ -4,6 +4,8 @@
 /// each hierarchy, and /proc/self/mountinfo says where that hierarchy, or a part of it, is mounted.
 #pragma once
 
+#include <phantomdb/env/windows/calls.hpp>
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -71,17 +73,24 @@ inline std::int64_t cgroup_memory_limit(std::string const& root = {}) {
 
 /// Returns the resident size of this process, or 0 if the system does not report it.
 inline std::int64_t resident_memory() {
+#if defined(_WIN32)
+    win32::process_memory memory{};
+    win32::describe_process_memory(win32::this_process(), &memory, sizeof memory);
+    return static_cast<std::int64_t>(memory.resident_bytes);
+#else
     std::ifstream status("/proc/self/status");
     for (std::string word; status >> word;) {
         if (std::int64_t kilobytes = 0; word == "VmRSS:" && status >> kilobytes) return kilobytes << 10;
     }
     return 0;
+#endif
 }
 
 /// Returns the bytes of the machine or, where that is less, of the container or service.
 inline std::int64_t machine_memory() {
 #if defined(_WIN32)
-    return std::int64_t{4} << 30;  // The library does not include <windows.h>, so it assumes a small machine.
+    win32::memory_status memory;
+    return win32::describe_memory(&memory) ? static_cast<std::int64_t>(memory.physical_bytes) : std::int64_t{4} << 30;
 #else
     return std::min<std::int64_t>(std::int64_t{::sysconf(_SC_PHYS_PAGES)} * ::sysconf(_SC_PAGESIZE),
                                   cgroup_memory_limit());

@@ -7,6 +7,8 @@
 ///    everybody is refused.
 #pragma once
 
+#include <phantomdb/env/per_thread.hpp>
+
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -25,8 +27,7 @@ public:
 
     /// The calling thread begins a statement: from here on it can be refused memory.
     static void begin_statement() {
-        thread_local settling const at_the_end;
-        static_cast<void>(at_the_end);
+        per_thread<settling>();
         mine_.settled = -mine_.uncounted;
         mine_.is_bounded = true;
     }

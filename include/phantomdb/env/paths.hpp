@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstdlib>
 #include <string>
 
 namespace phantomdb::env {
@@ -17,6 +18,12 @@ inline std::string relative_path(std::string const& path, std::string const& dir
 
 /// A directory for files that need not outlast the process; in memory where the system has one there.
 inline std::string scratch_directory();
+
+/// Returns `TMPDIR`, or else the system's directory for temporary files on disk.
+inline std::string temporary_directory();
+
+/// Returns where the files of named time zones are unless `TZDIR` is set.
+inline char const* default_time_zone_directory();
 
 /// Removes `path` and all below it, as far as it can. Follows no links.
 inline void remove_tree(std::string const& path) noexcept;
@@ -55,6 +62,13 @@ inline std::string scratch_directory() {
     return std::filesystem::is_directory("/dev/shm", missing) ? "/dev/shm"
                                                               : std::filesystem::temp_directory_path().string();
 }
+
+inline std::string temporary_directory() {
+    char const* const directory = std::getenv("TMPDIR");
+    return directory != nullptr && *directory != '\0' ? directory : "/tmp";
+}
+
+inline char const* default_time_zone_directory() { return "/usr/share/zoneinfo"; }
 
 inline void remove_tree(std::string const& path) noexcept {
     std::error_code ignored;

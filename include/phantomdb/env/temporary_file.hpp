@@ -1,12 +1,13 @@
-/// @file Defines `temporary_file`, a file without a name, and `file_mapping`. They need Linux or macOS.
+/// @file Defines `temporary_file`, a file without a name, and `file_mapping`.
 #pragma once
 
+#include <phantomdb/env/native.hpp>
+#include <phantomdb/env/paths.hpp>
+
 #if !defined(_WIN32)
-
-#include <phantomdb/env/posix.hpp>
-
 #include <sys/mman.h>
 #include <unistd.h>
+#endif
 
 #include <cstddef>
 #include <cstdlib>
@@ -30,7 +31,12 @@ public:
         return *this;
     }
     ~file_mapping() {
-        if (address_ != nullptr) ::munmap(address_, size_);
+        if (address_ == nullptr) return;
+#if defined(_WIN32)
+        win32::unmap_view(address_);
+#else
+        ::munmap(address_, size_);
+#endif
     }
 
     std::string_view bytes() const { return {static_cast<char const*>(address_), size_}; }
@@ -43,15 +49,25 @@ private:
 /// No other program can open or truncate the file, so mapping it is safe. It vanishes with its last user.
 class temporary_file {
 public:
-    /// Creates the file in `TMPDIR`, or else in /tmp. Returns nothing if that fails.
+    /// Creates the file in the `temporary_directory`. Returns nothing if that fails.
     static std::optional<temporary_file> create() {
-        char const* const directory = std::getenv("TMPDIR");
-        std::string path =
-            std::string(directory != nullptr && *directory != '\0' ? directory : "/tmp") + "/phantomdb.XXXXXX";
+#if defined(_WIN32)
+        std::uint64_t number = 0;
+        native().fill_random({reinterpret_cast<char*>(&number), sizeof number});
+        std::string const path = join(temporary_directory(), "phantomdb." + std::to_string(number));
+        auto handle = detail::open_handle(detail::system_name(path), win32::generic_read | win32::generic_write,
+                                          win32::flag_overlapped | win32::flag_delete_on_close, win32::create_new,
+                                          win32::share_nothing);
+        if (!handle) return std::nullopt;
+        auto* const descriptor = handle.get();
+        return temporary_file(descriptor, path, windows_file(std::move(handle), path));
+#else
+        std::string path = temporary_directory() + "/phantomdb.XXXXXX";
         int const descriptor = ::mkostemp(path.data(), O_CLOEXEC);
         if (descriptor < 0) return std::nullopt;
         ::unlink(path.c_str());
-        return temporary_file(descriptor, path);
+        return temporary_file(descriptor, path, posix_file(descriptor, path));
+#endif
     }
 
     /// Throws `disk_full` or `io_error`.
@@ -67,27 +83,39 @@ public:
 
     std::size_t size() const { return size_; }
     /// A forked process shares the file with its parent, so only the creator may append.
-    bool is_of_this_process() const { return creator_ == ::getpid(); }
+    bool is_of_this_process() const { return creator_ == process_id(); }
 
     /// Maps the first `size` bytes, which must be at least one. Those past the file's end may be read once they have
     /// been appended. The mapping may outlive this object.
     file_mapping map(std::size_t size) const {
+#if defined(_WIN32)  // Only a writable mapping can extend the file.
+        detail::owned_handle const mapping(win32::create_mapping(descriptor_, nullptr, win32::pages_writable,
+                                                                 static_cast<win32::dword>(size >> 32),
+                                                                 static_cast<win32::dword>(size), nullptr));
+        void* const address = mapping ? win32::map_view(mapping.get(), win32::view_readable, 0, 0, size) : nullptr;
+        if (address == nullptr) throw_windows_error("map file", path_);
+#else
         void* const address = ::mmap(nullptr, size, PROT_READ, MAP_SHARED, descriptor_, 0);
         if (address == MAP_FAILED) throw_system_error("map file", path_);
+#endif
         return {address, size};
     }
 
 private:
-    temporary_file(int descriptor, std::string const& path)
-        : descriptor_(descriptor), path_(path), file_(descriptor, path) {}
+#if defined(_WIN32)
+    using descriptor_type = win32::handle;
+#else
+    using descriptor_type = int;
+#endif
 
-    int descriptor_;
+    temporary_file(descriptor_type descriptor, std::string path, native::file_type file)
+        : descriptor_(descriptor), path_(std::move(path)), file_(std::move(file)) {}
+
+    descriptor_type descriptor_;
     std::string path_;
-    posix_file file_;  ///< It owns the descriptor.
+    native::file_type file_;  ///< It owns the descriptor.
     std::size_t size_ = 0;
-    pid_t creator_ = ::getpid();
+    std::int64_t creator_ = process_id();
 };
 
 }  // namespace phantomdb::env
-
-#endif

@@ -10,8 +10,8 @@
 
 #if defined(_WIN32)
 
-#include <phantomdb/base/windows_calls.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/env/windows/calls.hpp>
 #include <phantomdb/env/windows/errors.hpp>
 #include <phantomdb/env/windows/file.hpp>
 #include <phantomdb/env/windows/names.hpp>

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <phantomdb/base/wait_times.hpp>
+#include <phantomdb/env/clocks.hpp>
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/storage/file_reads.hpp>
 
@@ -84,10 +85,7 @@ private:
     }
     /// Where the system has no such clock, all time that is no known wait counts as work.
     static std::int64_t processor_ns() {
-#if defined(CLOCK_THREAD_CPUTIME_ID) && !defined(_WIN32)
-        if (std::timespec now{}; ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now) == 0)
-            return std::int64_t{now.tv_sec} * 1'000'000'000 + now.tv_nsec;
-#endif
+        if (auto const time = env::thread_time_ns()) return *time;
         return wall_ns();
     }
 

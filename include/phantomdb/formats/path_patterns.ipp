@@ -115,8 +115,11 @@ bool matches_pattern(std::string_view pattern, std::string_view name) {
 std::vector<std::string> matching_files(std::string const& pattern, function_ref<void()> check) {
     std::error_code unreadable;
     if (std::filesystem::exists(pattern, unreadable)) return {pattern};
-    path_set paths{std::filesystem::path()};
-    for (std::filesystem::path const& component : std::filesystem::path(pattern)) {
+    // A network share cannot be put together from its components, so the folders before the first wildcard stay whole.
+    std::string const separators{'/', std::filesystem::path::preferred_separator};
+    std::size_t const literal_bytes = pattern.find_last_of(separators, pattern.find_first_of("*?[")) + 1;
+    path_set paths{std::filesystem::path(pattern.substr(0, literal_bytes))};
+    for (std::filesystem::path const& component : std::filesystem::path(pattern.substr(literal_bytes))) {
         paths = component == "**" ? with_subdirectories(std::move(paths), check)
                                   : matching_entries(paths, component.string(), check);
     }

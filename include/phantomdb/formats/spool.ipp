@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/formats/spool.hpp>
 
 #include <atomic>
@@ -38,7 +39,7 @@ public:
 
     /// Returns null if no file can be created.
     static std::shared_ptr<shared_spool_file> with_room_for(std::size_t size) {
-        thread_local std::weak_ptr<shared_spool_file> latest;
+        auto& latest = per_thread<std::weak_ptr<shared_spool_file>>();
         auto shared = latest.lock();
         if (shared && shared->file_ && shared->file_->is_of_this_process() &&
             shared->file_->size() + alignment + size <= capacity_bytes)

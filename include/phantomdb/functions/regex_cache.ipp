@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/regex_cache.hpp>
 #include <phantomdb/value/utf8.hpp>
 

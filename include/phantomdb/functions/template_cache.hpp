@@ -1,7 +1,7 @@
 /// @file Defines `cached_template`, so that `to_char` and related functions do not parse a template for each row.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 
 #include <array>
 #include <cstddef>

@@ -3,7 +3,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/config.hpp>
-#include <phantomdb/base/find_bytes.hpp>
+#include <phantomdb/env/find_bytes.hpp>
 #include <phantomdb/functions/collation.hpp>
 #include <phantomdb/functions/kernel.hpp>
 #include <phantomdb/functions/row_place.hpp>

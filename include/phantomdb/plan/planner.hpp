@@ -13,7 +13,7 @@
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/base/growing_array.hpp>
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/plan/access_path.hpp>
 #include <phantomdb/plan/conjuncts.hpp>
 #include <phantomdb/plan/expression_facts.hpp>

@@ -5,12 +5,11 @@
 /// functions/compiled.hpp does not list need their header: regular expressions functions/regex.hpp, which needs phantomdb::sql.
 #pragma once
 
-#include <phantomdb/base/windows_calls.hpp>
+#include <phantomdb/env/clocks.hpp>
 #include <phantomdb/query/expression.hpp>
 #include <phantomdb/value/temporal.hpp>
 
 #include <cstdint>
-#include <ctime>
 
 namespace phantomdb {
 
@@ -61,21 +60,7 @@ struct current_time : query::expression_of<1, timestamptz> {
     operator timestamp() const { return timestamp(microseconds()); }      // NOLINT: the same on a clock in UTC
 
 private:
-    static std::int64_t microseconds() {
-#if defined(_WIN32)  // msvcrt has no timespec_get
-        std::uint64_t ticks = 0;
-        win32::precise_time(&ticks);
-        constexpr std::int64_t seconds_from_1601_to_1970 = 11'644'473'600;
-        struct {
-            std::int64_t tv_sec, tv_nsec;
-        } const read{static_cast<std::int64_t>(ticks / 10'000'000) - seconds_from_1601_to_1970,
-                     static_cast<std::int64_t>(ticks % 10'000'000) * 100};
-#else
-        std::timespec read{};
-        static_cast<void>(std::timespec_get(&read, TIME_UTC));
-#endif
-        return std::int64_t{read.tv_sec} * 1'000'000 + read.tv_nsec / 1'000 + unix_epoch_microseconds;
-    }
+    static std::int64_t microseconds() { return env::unix_time_us() + unix_epoch_microseconds; }
 };
 /// The current time: `where(col<&task::due> < now())`, and `task{.created = now()}`.
 constexpr current_time now() { return {}; }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/env/address.hpp>
+#include <phantomdb/env/sockets.hpp>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -47,7 +48,7 @@ inline std::list<tcp::acceptor> open_acceptors(asio::io_context& loop, std::vect
     for (tcp::endpoint endpoint : endpoints) {
         if (!acceptors.empty()) endpoint.port(acceptors.front().local_endpoint().port());
         auto& acceptor = acceptors.emplace_back(loop, endpoint.protocol());
-        acceptor.set_option(tcp::acceptor::reuse_address(true));
+        env::allow_rebinding(env::descriptor_of(acceptor));
         if (endpoint.address().is_v6()) acceptor.set_option(asio::ip::v6_only(true));
         error_code failed;
         acceptor.bind(endpoint, failed);

@@ -9,10 +9,6 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-#include <poll.h>
-#include <sys/socket.h>
-#include <sys/time.h>
-
 #include <algorithm>
 
 namespace phantomdb::server {
@@ -102,10 +98,9 @@ std::optional<reached_server> reach_server(std::string const& address, std::chro
     auto const there = socket.remote_endpoint(failed).address();
     socket.set_option(tcp::no_delay(true), failed);
     socket.set_option(asio::socket_base::keep_alive(true), failed);
-    socket.native_non_blocking(false, failed);
     bool const loopback = is_loopback(there);
-    int const descriptor = socket.release(failed);
-    if (failed) return std::nullopt;
+    int const descriptor = env::release_socket(socket, failed);
+    if (descriptor < 0) return std::nullopt;
     reached_server made{std::make_unique<socket_transport>(descriptor, nullptr), loopback};
     made.wire->limit_waiting(limit);
     try {
@@ -187,21 +182,17 @@ bool relay::drain(side& to) {
 }
 
 void relay::wait() {
-    pollfd watched[2];
+    env::socket_interest watched[2];
     side* const sides[2] = {&client_, &server_};
     for (int i = 0; i < 2; ++i) {
         side& here = *sides[i];
         side& there = *sides[1 - i];
         bool const may_read = !here.ended && there.out.size() - there.sent < most_waiting;
-        short events = 0;
-        if (may_read && !here.reading_waits_to_write) events |= POLLIN;
-        if ((may_read && here.reading_waits_to_write) || (here.has_out() && !here.writing_waits_to_read))
-            events |= POLLOUT;
-        if (here.has_out() && here.writing_waits_to_read) events |= POLLIN;
-        // Where nothing is to be had, a hang-up would wake at once, again and again.
-        watched[i] = {events == 0 ? -1 : here.wire.descriptor(), events, 0};
+        watched[i] = {here.wire.socket().descriptor(),
+                      (may_read && !here.reading_waits_to_write) || (here.has_out() && here.writing_waits_to_read),
+                      (may_read && here.reading_waits_to_write) || (here.has_out() && !here.writing_waits_to_read)};
     }
-    ::poll(watched, 2, 200);
+    env::wait_for_sockets(std::chrono::milliseconds(200), watched[0], watched[1]);
 }
 
 std::optional<error> relay::reason_to_end(std::chrono::steady_clock::time_point now) {

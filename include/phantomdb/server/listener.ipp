@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/env/signals.hpp>
 #include <phantomdb/env/stacked_thread.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/server/acceptors.hpp>
@@ -18,10 +19,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/write.hpp>
 
-#include <fcntl.h>
-#include <sys/stat.h>
-
-#include <csignal>
+#include <cstdio>
 #include <list>
 #include <system_error>
 #include <unordered_map>
@@ -46,7 +44,7 @@ struct listener::state {
     static constexpr std::size_t handshakes_beyond_sessions = 64;
     /// A client that has said nothing for so long makes room where all of these are taken.
     static constexpr std::chrono::seconds handshake_grace{1};
-    /// What statements may recurse into; those that need more are refused (base/stack_left.hpp).
+    /// What statements may recurse into; those that need more are refused (env/stack_left.hpp).
     static constexpr std::size_t stack_bytes = std::size_t{8} << 20;
     /// Clients that are being told why they are not served.
     static constexpr std::size_t most_turned_away = 64;
@@ -73,7 +71,7 @@ struct listener::state {
     state(server_context& context_, listener_options options_) : context(context_), options(std::move(options_)) {}
 
     ~state() {
-        if (!socket_path.empty()) ::unlink(socket_path.c_str());
+        if (!socket_path.empty()) std::remove(socket_path.string().c_str());
     }
 
     void listen(std::string const& address) {
@@ -101,25 +99,29 @@ struct listener::state {
         if (!probe.connect(endpoint, failed)) {
             could_not_listen(path.string(), boost::system::errc::make_error_code(boost::system::errc::address_in_use));
         }
+        std::error_code ignored;
         if (failed == boost::system::errc::connection_refused)
-            ::unlink(path.c_str());  // left behind by a killed server
+            std::remove(path.string().c_str());  // left behind by a killed server
         failed.clear();
-        auto& acceptor = local_acceptors.emplace_back(loop, endpoint.protocol());
-        acceptor.bind(endpoint, failed);
+        auto& acceptor = local_acceptors.emplace_back(loop);
+        acceptor.open(endpoint.protocol(), failed);
+        if (!failed) acceptor.bind(endpoint, failed);
         if (!failed) acceptor.listen(asio::socket_base::max_listen_connections, failed);
         if (failed) could_not_listen(path.string(), failed);
-        ::chmod(path.c_str(), 0777);  // who may connect is for authentication to say, as in PostgreSQL
+        // Authentication decides who may connect, as in PostgreSQL.
+        std::filesystem::permissions(path, std::filesystem::perms::all, ignored);
         socket_path = path;
         addresses.push_back(path.string());
     }
 
     template <class Acceptor>
     void accept_on(Acceptor& acceptor) {
-        ::fcntl(acceptor.native_handle(), F_SETFD, FD_CLOEXEC);  // A program that embeds the server may start others.
+        // A program that embeds the server may start others.
+        env::hide_from_child_processes(env::descriptor_of(acceptor));
         acceptor.async_accept([this, &acceptor](error_code failed, auto socket) {
             if (failed == asio::error::operation_aborted || stops > 0) return;
             if (!failed) {
-                ::fcntl(socket.native_handle(), F_SETFD, FD_CLOEXEC);
+                env::hide_from_child_processes(env::descriptor_of(socket));
                 admit(std::move(socket));
                 return accept_on(acceptor);
             }
@@ -187,10 +189,9 @@ struct listener::state {
         }
         peer_address peer = prepare(socket);
         error_code failed;
-        socket.native_non_blocking(false, failed);
         // Taken from Asio, whose poll would otherwise wake this thread for each byte a client sends.
-        int const descriptor = socket.release(failed);
-        if (failed) return;
+        int const descriptor = env::release_socket(socket, failed);
+        if (descriptor < 0) return;
         auto wire = std::make_unique<socket_transport>(descriptor, options.tls);
         std::uint64_t const id = next_client++;
         auto& place = clients[id] = std::make_unique<client>(context, std::move(wire), std::move(peer));
@@ -238,7 +239,7 @@ struct listener::state {
     void await_signal() {
         signals.async_wait([this](error_code cancelled, int signal) {
             if (cancelled) return;
-            signal == SIGHUP ? reload() : drain();
+            env::is_reload_signal(signal) ? reload() : drain();
             await_signal();
         });
     }
@@ -293,7 +294,7 @@ listener::listener(server_context& context, listener_options options) : state_(n
     if (state_->addresses.empty()) throw error(errc::invalid_parameter_value, "there is no address to listen on");
     if (!state_->options.heeds_signals) return;
     // Now, not in `run`: whoever is told that the server is ready may stop it at once.
-    for (int const signal : {SIGTERM, SIGINT, SIGHUP}) state_->signals.add(signal);
+    for (int const signal : env::server_signals) state_->signals.add(signal);
 }
 
 listener::~listener() {

@@ -1,9 +1,9 @@
 /// @file Defines `socket_transport`, a client on a stream socket, in clear or under TLS.
 #pragma once
 
+#include <phantomdb/env/sockets.hpp>
 #include <phantomdb/server/transport.hpp>
 
-#include <atomic>
 #include <chrono>
 #include <filesystem>
 #include <memory>
@@ -34,7 +34,7 @@ private:
 class socket_transport final : public transport {
 public:
     /// Owns `descriptor`. `identity` may be null: no TLS then.
-    socket_transport(int descriptor, tls_identity const* identity) : descriptor_(descriptor), identity_(identity) {}
+    socket_transport(int descriptor, tls_identity const* identity) : socket_(descriptor), identity_(identity) {}
     ~socket_transport() override;
 
     std::size_t read(char* into, std::size_t capacity) override;
@@ -62,7 +62,8 @@ public:
     };
     attempt try_read(char* into, std::size_t capacity);
     attempt try_write(std::string_view bytes);
-    int descriptor() const { return descriptor_; }
+    env::stream_socket& socket() { return socket_; }
+    env::stream_socket const& socket() const { return socket_; }
     bool encrypted() const { return encrypted_ != nullptr; }
     /// The hash of the server's certificate (RFC 5929, tls-server-end-point); empty in clear, and where its signature names no hash.
     std::string certificate_hash() const;
@@ -73,8 +74,7 @@ private:
     static int read_for_tls(bio_st* stream, char* into, int capacity);
     static int write_for_tls(bio_st* stream, char const* bytes, int size);
 
-    int descriptor_;
-    std::atomic<bool> stopped_reading_{false};
+    env::stream_socket socket_;
     tls_identity const* identity_;
     ssl_st* encrypted_ = nullptr;
 };

@@ -1,20 +1,12 @@
 #pragma once
 
-#include <phantomdb/env/address.hpp>
 #include <phantomdb/server/socket_transport.hpp>
 
-#include <fcntl.h>
-#include <netdb.h>
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
-#include <poll.h>
-#include <sys/socket.h>
-#include <sys/time.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <climits>
 #include <system_error>
 
@@ -44,18 +36,16 @@ tls_identity::tls_identity(std::filesystem::path const& certificate, std::filesy
     };
     check(native_ != nullptr, "start TLS");
     check(SSL_CTX_set_min_proto_version(native_, TLS1_2_VERSION), "ask for TLS 1.2");
-    check(SSL_CTX_use_certificate_chain_file(native_, certificate.c_str()),
+    check(SSL_CTX_use_certificate_chain_file(native_, certificate.string().c_str()),
           "load the TLS certificate " + certificate.string());
-    check(SSL_CTX_use_PrivateKey_file(native_, key.c_str(), SSL_FILETYPE_PEM), "load the TLS key " + key.string());
+    check(SSL_CTX_use_PrivateKey_file(native_, key.string().c_str(), SSL_FILETYPE_PEM),
+          "load the TLS key " + key.string());
     check(SSL_CTX_check_private_key(native_), "use the TLS key " + key.string() + " with the certificate");
 }
 
 tls_identity::~tls_identity() { SSL_CTX_free(native_); }
 
-socket_transport::~socket_transport() {
-    SSL_free(encrypted_);
-    ::close(descriptor_);
-}
+socket_transport::~socket_transport() { SSL_free(encrypted_); }
 
 std::size_t socket_transport::read(char* into, std::size_t capacity) {
     if (encrypted_) {
@@ -63,24 +53,14 @@ std::size_t socket_transport::read(char* into, std::size_t capacity) {
         if (got <= 0) ERR_clear_error();
         return static_cast<std::size_t>(std::max(got, 0));
     }
-    ssize_t got;
-    do got = ::recv(descriptor_, into, capacity, 0);
-    while (got < 0 && errno == EINTR);
-    return static_cast<std::size_t>(std::max<ssize_t>(got, 0));
+    return socket_.receive({into, capacity}).bytes;
 }
 
 void socket_transport::write(std::string_view bytes) {
     while (!bytes.empty()) {
-        ssize_t sent;
-        if (encrypted_) {
-            sent = SSL_write(encrypted_, bytes.data(), static_cast<int>(std::min<std::size_t>(bytes.size(), INT_MAX)));
-            if (sent <= 0) ERR_clear_error(), client_gone();
-        } else {
-            sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-            if (sent < 0 && errno == EINTR) continue;
-            if (sent < 0) client_gone();
-        }
-        bytes.remove_prefix(static_cast<std::size_t>(sent));
+        std::size_t const sent = try_write(bytes).bytes;
+        if (sent == 0) client_gone();
+        bytes.remove_prefix(sent);
     }
 }
 
@@ -89,23 +69,18 @@ void socket_transport::write(std::string_view bytes) {
 int socket_transport::read_for_tls(bio_st* stream, char* into, int capacity) {
     auto const& self = *static_cast<socket_transport const*>(BIO_get_data(stream));
     BIO_clear_retry_flags(stream);
-    ssize_t got;
-    do got = ::recv(self.descriptor_, into, static_cast<std::size_t>(capacity), 0);
-    while (got < 0 && errno == EINTR);
-    if (got > 0) return static_cast<int>(got);
-    bool const later = got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
-    if (later || self.stopped_reading_) BIO_set_retry_read(stream);
+    auto const received = self.socket_.receive({into, static_cast<std::size_t>(capacity)});
+    if (received.bytes > 0) return static_cast<int>(received.bytes);
+    if (received.would_block || self.socket_.has_stopped_receiving()) BIO_set_retry_read(stream);
     return -1;
 }
 
 int socket_transport::write_for_tls(bio_st* stream, char const* bytes, int size) {
     auto const& self = *static_cast<socket_transport const*>(BIO_get_data(stream));
     BIO_clear_retry_flags(stream);
-    ssize_t sent;
-    do sent = ::send(self.descriptor_, bytes, static_cast<std::size_t>(size), MSG_NOSIGNAL);
-    while (sent < 0 && errno == EINTR);
-    if (sent < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) BIO_set_retry_write(stream);
-    return static_cast<int>(sent);
+    auto const sent = self.socket_.send({bytes, static_cast<std::size_t>(size)});
+    if (sent.would_block) BIO_set_retry_write(stream);
+    return sent.bytes > 0 ? static_cast<int>(sent.bytes) : -1;
 }
 
 bool socket_transport::begin_tls(ssl_ctx_st* context) {
@@ -152,14 +127,10 @@ void socket_transport::encrypt_as_client() {
     }
 }
 
-void socket_transport::limit_waiting(std::chrono::milliseconds limit) {
-    timeval const time{limit.count() / 1000, static_cast<suseconds_t>(limit.count() % 1000 * 1000)};
-    ::setsockopt(descriptor_, SOL_SOCKET, SO_RCVTIMEO, &time, sizeof time);
-    ::setsockopt(descriptor_, SOL_SOCKET, SO_SNDTIMEO, &time, sizeof time);
-}
+void socket_transport::limit_waiting(std::chrono::milliseconds limit) { socket_.set_timeout(limit); }
 
 void socket_transport::unblock() {
-    ::fcntl(descriptor_, F_SETFL, ::fcntl(descriptor_, F_GETFL) | O_NONBLOCK);
+    socket_.set_nonblocking();
     if (encrypted_) SSL_set_mode(encrypted_, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 }
 
@@ -167,7 +138,7 @@ socket_transport::attempt socket_transport::after_tls(int result) {
     if (result > 0) return {static_cast<std::size_t>(result), false, false, false};
     int const why = SSL_get_error(encrypted_, result);
     ERR_clear_error();
-    if (why == SSL_ERROR_WANT_READ && !stopped_reading_) return {0, false, true, false};
+    if (why == SSL_ERROR_WANT_READ && !socket_.has_stopped_receiving()) return {0, false, true, false};
     if (why == SSL_ERROR_WANT_WRITE) return {0, false, false, true};
     return {0, true, false, false};
 }
@@ -175,47 +146,26 @@ socket_transport::attempt socket_transport::after_tls(int result) {
 socket_transport::attempt socket_transport::try_read(char* into, std::size_t capacity) {
     if (encrypted_)
         return after_tls(SSL_read(encrypted_, into, static_cast<int>(std::min<std::size_t>(capacity, INT_MAX))));
-    ssize_t got;
-    do got = ::recv(descriptor_, into, capacity, 0);
-    while (got < 0 && errno == EINTR);
-    if (got > 0) return {static_cast<std::size_t>(got), false, false, false};
-    return {0, got == 0 || (errno != EAGAIN && errno != EWOULDBLOCK), false, false};
+    auto const received = socket_.receive({into, capacity});
+    return {received.bytes, received.bytes == 0 && !received.would_block, false, false};
 }
 
 socket_transport::attempt socket_transport::try_write(std::string_view bytes) {
     if (encrypted_)
         return after_tls(
             SSL_write(encrypted_, bytes.data(), static_cast<int>(std::min<std::size_t>(bytes.size(), INT_MAX))));
-    ssize_t sent;
-    do sent = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-    while (sent < 0 && errno == EINTR);
-    if (sent >= 0) return {static_cast<std::size_t>(sent), false, false, false};
-    return {0, errno != EAGAIN && errno != EWOULDBLOCK, false, false};
+    auto const sent = socket_.send(bytes);
+    return {sent.bytes, sent.bytes == 0 && !sent.would_block && !bytes.empty(), false, false};
 }
 
 bool socket_transport::wait(std::chrono::milliseconds limit) { return wait_or_wake(limit, -1); }
 
 bool socket_transport::wait_or_wake(std::chrono::milliseconds limit, int bell) {
     if (encrypted_ && SSL_pending(encrypted_) > 0) return true;
-    auto const until = std::chrono::steady_clock::now() + limit;
-    for (;;) {
-        auto const left = std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now());
-        pollfd ready[] = {{descriptor_, POLLIN, 0}, {bell, POLLIN, 0}};
-        int const count = ::poll(ready, 2, static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, INT_MAX)));
-        if (count > 0) return ready[0].revents != 0;
-        if (count < 0 && errno != EINTR) return true;
-        if (count == 0 && left.count() <= 0) return false;
-    }
+    return socket_.wait_to_receive(limit, bell);
 }
 
-bool socket_transport::is_closed_by_peer() const {
-#ifdef POLLRDHUP
-    pollfd one{descriptor_, POLLRDHUP, 0};
-#else
-    pollfd one{descriptor_, 0, 0};  // half of a connection that is closed cannot be told from an open one
-#endif
-    return ::poll(&one, 1, 0) == 1;
-}
+bool socket_transport::is_closed_by_peer() const { return socket_.is_closed_by_peer(); }
 
 void socket_transport::finish() noexcept {
     if (!encrypted_ || !SSL_is_init_finished(encrypted_)) return;
@@ -223,27 +173,16 @@ void socket_transport::finish() noexcept {
     ERR_clear_error();
 }
 
-void socket_transport::stop_reading() {
-    stopped_reading_ = true;
-    ::shutdown(descriptor_, SHUT_RD);
-}
+void socket_transport::stop_reading() { socket_.stop_receiving(); }
 
 void socket_transport::cut() {
-    stopped_reading_ = true;
-    ::shutdown(descriptor_, SHUT_RDWR);
+    socket_.stop_sending();
+    socket_.stop_receiving();
 }
 
 std::string local_address_of(transport const& wire) {
     auto const* const socket = dynamic_cast<socket_transport const*>(&wire);
-    sockaddr_storage storage{};
-    auto* const address = reinterpret_cast<sockaddr*>(&storage);
-    socklen_t size = sizeof storage;
-    if (socket == nullptr || ::getsockname(socket->descriptor(), address, &size) != 0) return {};
-    if (storage.ss_family != AF_INET && storage.ss_family != AF_INET6) return {};
-    char host[NI_MAXHOST], port[NI_MAXSERV];
-    if (::getnameinfo(address, size, host, sizeof host, port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) != 0)
-        return {};
-    return env::text_of({host, static_cast<std::uint16_t>(std::stoi(port))});
+    return socket != nullptr ? socket->socket().local_address() : std::string();
 }
 
 }  // namespace phantomdb::server

@@ -3,6 +3,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
@@ -426,15 +427,13 @@ instance instance::join(std::shared_ptr<data_directory> home, instance_options c
 
 instance instance::in_memory() {
     // A directory in memory where the system has one: the log needs a place, but not to outlive us.
-    std::error_code missing;
-    std::filesystem::path base =
-        std::filesystem::is_directory("/dev/shm", missing) ? "/dev/shm" : std::filesystem::temp_directory_path();
+    std::filesystem::path const base = env::scratch_directory();
     std::random_device seed;
     auto directory = base / ("phantomdb-" + std::to_string(seed()) + std::to_string(seed()));
     instance_options options;
     options.synchronous_commit = false;
     std::shared_ptr<data_directory> home = open_with_sql(directory.string(), options);
-    home->parts().temporary = directory;
+    home->parts().temporary = directory.string();
     return instance(std::move(home));
 }
 

@@ -35,18 +35,18 @@ mvcc::shard_options by_hand() {
     return options;
 }
 
-void require_database(env::posix& environment, std::string const& directory) {
+void require_database(env::native& environment, std::string const& directory) {
     if (environment.exists(env::join(directory, "store")) || environment.exists(env::join(directory, "log"))) return;
     throw error(errc::undefined_file, "there is no database in \"" + directory + "\"");
 }
 
-bool has_raft_groups(env::posix& environment, std::string const& directory) {
+bool has_raft_groups(env::native& environment, std::string const& directory) {
     return cluster::is_node(environment, directory) &&
            cluster::load_node_file(environment, directory).value().has_groups;
 }
 
 /// A database that nobody has open. That of a node is what the node knows to be committed; it stays on its own disk as it is.
-std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::string const& directory) {
+std::unique_ptr<mvcc::local_shard> open_at_rest(env::native& environment, std::string const& directory) {
     auto how = by_hand();
     if (!cluster::is_node(environment, directory))
         return mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how)));
@@ -73,7 +73,7 @@ std::unique_ptr<mvcc::local_shard> open_at_rest(env::posix& environment, std::st
 /// The directory that a restore builds in. Gone unless kept.
 class building_site {
 public:
-    building_site(env::posix& environment, std::string path) : path_(std::move(path)) {
+    building_site(env::native& environment, std::string path) : path_(std::move(path)) {
         env::create_own_directory(environment, path_);
         auto const alone = environment.lock(env::join(path_, "lock"));
         for (auto const& left : std::filesystem::directory_iterator(path_)) {  // by a restore that was killed
@@ -98,7 +98,7 @@ private:
 constexpr char site_name[] = ".restoring";
 
 /// Whether there is nothing in a directory that exists, but for what file systems have, and what a killed restore has left.
-bool has_room_for_restore(env::posix& environment, std::string const& directory) {
+bool has_room_for_restore(env::native& environment, std::string const& directory) {
     auto names = environment.list(directory);
     bool const left = std::erase(names, site_name) > 0;
     std::erase(names, "lost+found");
@@ -110,7 +110,7 @@ bool has_room_for_restore(env::posix& environment, std::string const& directory)
 }
 
 /// Moves what was built in a directory to its place there. The store comes last: a log without it is refused, as incomplete.
-void move_up(env::posix& environment, building_site const& site, std::string const& directory) {
+void move_up(env::native& environment, building_site const& site, std::string const& directory) {
     std::string const log = env::join(directory, "log");
     environment.rename(site.in("log"), log);
     try {
@@ -125,10 +125,10 @@ void move_up(env::posix& environment, building_site const& site, std::string con
 }
 
 /// Puts an image into a store in batches, in the order of the keys. Memory stays bounded: what was loaded is made durable.
-void load(env::posix& environment, std::string const& file, std::string const& into, step_progress const& progress) {
+void load(env::native& environment, std::string const& file, std::string const& into, step_progress const& progress) {
     constexpr std::size_t batch_bytes = std::size_t{1} << 20, between_checkpoints = std::size_t{64} << 20;
     storage::database_store store(environment, into, streaming_options());
-    storage::image_chain<env::posix> reader(environment, file);
+    storage::image_chain<env::native> reader(environment, file);
     storage::write_batch batch;
     std::size_t since_checkpoint = 0;
     auto const apply = [&] {
@@ -191,7 +191,7 @@ std::uint64_t disable_subscriptions(mvcc::local_shard& shard, exec::stored_catal
 
 backup_facts backup_directory(std::filesystem::path const& directory, std::string const& file,
                               step_progress const& progress, std::string const& since) {
-    env::posix environment;
+    env::native environment;
     require_database(environment, directory.string());
     refuse_existing(environment, file);
     if (has_raft_groups(environment, directory.string())) {
@@ -207,9 +207,10 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
                                step_progress const& progress, recovery_target const& recovery) {
     if (recovery.until && recovery.archive.empty())
         throw error(errc::invalid_parameter_value, "a restore to a time needs an archive");
-    env::posix environment;
+    env::native environment;
     std::string target = directory.string();
-    while (target.size() > 1 && target.back() == '/') target.pop_back();
+    while (target.size() > 1 && (target.back() == '/' || target.back() == std::filesystem::path::preferred_separator))
+        target.pop_back();
     // A directory that exists may be where a disk is mounted, and its parent nobody's business.
     bool const inside = environment.exists(target);
     if (inside && !has_room_for_restore(environment, target)) {
@@ -281,7 +282,7 @@ struct problem_counter {
 };
 
 /// Checks the stores and logs of a stopped node's other Raft groups. cluster/groups/replica_host.hpp has their places.
-void check_group_files(env::posix& environment, std::string const& directory, problem_counter& to) {
+void check_group_files(env::native& environment, std::string const& directory, problem_counter& to) {
     cluster::node_file const node = cluster::load_node_file(environment, directory).value();
     for (auto const& [group, id] : node.replicas) {
         std::string const replica =
@@ -339,7 +340,7 @@ std::uint64_t check_database(mvcc::local_shard const& shard, exec::stored_catalo
 }
 
 std::uint64_t check_directory(std::filesystem::path const& directory, check_report const& report) {
-    env::posix environment;
+    env::native environment;
     std::string const path = directory.string();
     require_database(environment, path);
     problem_counter to{report};

@@ -5,7 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 
 #include <cstdint>
 #include <cstring>

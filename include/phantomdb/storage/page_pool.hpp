@@ -1,8 +1,8 @@
 /// @file Defines `page_pool`, memory in pieces of one size, from blocks that suit huge pages.
 #pragma once
 
-#include <phantomdb/base/aligned.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/env/pages.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -12,11 +12,6 @@
 #include <new>
 #include <vector>
 
-#if defined(__linux__)
-#include <sys/mman.h>
-#include <unistd.h>
-#endif
-
 namespace phantomdb::storage {
 
 /// Gives out pages and takes them back for reuse; the system gets its memory back when the pool goes. Blocks double from one page
@@ -25,7 +20,7 @@ namespace phantomdb::storage {
 template <std::size_t PageBytes>
 class page_pool {
 public:
-    static constexpr std::size_t largest_block = std::size_t{2} << 20;
+    static constexpr std::size_t largest_block = env::huge_page_bytes;
 
     page_pool() = default;
     page_pool(page_pool const&) = delete;
@@ -44,19 +39,13 @@ public:
 
     /// Returns the memory of a taken page to the system, if it lies in a large block. The page stays readable, and may
     /// read as zeros. `reclaim` must be called before it is written again.
-    void discard([[maybe_unused]] void* page) {
-#if defined(__linux__) && defined(MADV_NOHUGEPAGE)
+    void discard(void* page) {
         if (!can_discard(page)) return;
-        char* const block = static_cast<char*>(page) - reinterpret_cast<std::uintptr_t>(page) % largest_block;
-        ::madvise(block, largest_block, MADV_NOHUGEPAGE);  // Otherwise the system fills the hole again.
-        ::madvise(page, PageBytes, MADV_DONTNEED);
+        env::discard_pages(page, PageBytes);
         count(-static_cast<std::int64_t>(PageBytes));
-#endif
     }
-    void reclaim([[maybe_unused]] void* page) {
-#if defined(__linux__) && defined(MADV_NOHUGEPAGE)
+    void reclaim(void* page) {
         if (can_discard(page)) count(PageBytes);
-#endif
     }
 
 private:
@@ -64,16 +53,14 @@ private:
         void operator()(void* memory) const { std::free(memory); }
     };
 
-#if defined(__linux__)
     bool can_discard(void const* page) const {
         auto const address = reinterpret_cast<std::uintptr_t>(page);
         std::size_t bytes = PageBytes;
         for (auto block = blocks_.begin(); block != blocks_.end() && bytes < largest_block; ++block, bytes *= 2) {
             if (address - reinterpret_cast<std::uintptr_t>(block->get()) < bytes) return false;
         }
-        return PageBytes % static_cast<std::size_t>(::sysconf(_SC_PAGESIZE)) == 0;
+        return env::can_discard_pages(PageBytes);
     }
-#endif
     void count(std::int64_t bytes) {
         env::memory_gauge::count_pages(bytes);
         counted_bytes_ += bytes;
@@ -85,14 +72,12 @@ private:
         blocks_.reserve(blocks_.size() + 1);
         if (std::size_t const all = pages_ + bytes / PageBytes; free_.capacity() < all)
             free_.reserve(std::max(all, 2 * free_.capacity()));
-        void* const memory = bytes == largest_block ? allocate_for_pages(bytes, bytes) : std::malloc(bytes);
+        void* const memory = bytes == largest_block ? env::allocate_for_pages(bytes, bytes) : std::malloc(bytes);
         if (memory == nullptr) throw std::bad_alloc();
         blocks_.emplace_back(memory);
         pages_ += bytes / PageBytes;
         if (bytes == largest_block) count(largest_block);
-#if defined(__linux__) && defined(MADV_HUGEPAGE)
-        if (bytes == largest_block) ::madvise(memory, bytes, MADV_HUGEPAGE);  // advice: failing costs only speed
-#endif
+        if (bytes == largest_block) env::advise_huge_pages(memory, bytes);
         for (std::size_t at = bytes; at > 0; at -= PageBytes)
             free_.push_back(static_cast<char*>(memory) + at - PageBytes);
         next_block_ = std::min(bytes * 2, largest_block);

@@ -3,6 +3,7 @@
 /// Reads zones from TZif files (RFC 8536): transitions as far as they are listed, behind them the POSIX rule at the end.
 #pragma once
 
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/value/fixed_time_zone.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
@@ -352,7 +353,7 @@ std::unique_ptr<time_zone> load_zone(std::string_view name) {
 
 char const* time_zone_folder() {
     char const* const chosen = std::getenv("TZDIR");
-    return chosen ? chosen : "/usr/share/zoneinfo";
+    return chosen ? chosen : env::default_time_zone_directory();
 }
 
 time_zone const* find_named_time_zone(std::string_view name) {

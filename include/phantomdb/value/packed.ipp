@@ -1,7 +1,7 @@
 /// @file Defines what value/packed.hpp declares: the table of the packed types, and the casts between them.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/packed.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines `recoding`, which converts the text within binary forms from and to the client's encoding.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/object_names.hpp>
 #include <phantomdb/value/text_encoding.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines what value/record.hpp declares.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/value/format_settings.hpp>
 #include <phantomdb/value/object_names.hpp>
 #include <phantomdb/value/record.hpp>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/value/code_page.hpp>
+#include <phantomdb/env/code_page.hpp>
 #include <phantomdb/value/encoding_numbers.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 #include <phantomdb/value/utf8.hpp>

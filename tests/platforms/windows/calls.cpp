@@ -1,4 +1,4 @@
-// base/windows_calls.hpp beside <windows.h>: it brings none of its macros, and agrees with it in every number and signature.
+// env/windows/calls.hpp beside <windows.h>: it brings none of its macros, and agrees with it in every number and signature.
 
 #include <phantomdb/env/paths.hpp>
 
@@ -9,6 +9,7 @@
 #include <windows.h>
 
 #include <ntsecapi.h>
+#include <psapi.h>
 
 #include <type_traits>
 
@@ -59,6 +60,15 @@ SAME_CALL(final_path, GetFinalPathNameByHandleW);
 SAME_CALL(temporary_path, GetTempPathW);
 SAME_CALL(precise_time, GetSystemTimePreciseAsFileTime);
 SAME_CALL(process_id, GetCurrentProcessId);
+SAME_CALL(file_kind, GetFileType);
+SAME_CALL(describe_file, GetFileInformationByHandle);
+SAME_CALL(create_mapping, CreateFileMappingW);
+SAME_CALL(map_view, MapViewOfFile);
+SAME_CALL(unmap_view, UnmapViewOfFile);
+SAME_CALL(this_process, GetCurrentProcess);
+SAME_CALL(program_path, GetModuleFileNameW);
+SAME_CALL(describe_memory, GlobalMemoryStatusEx);
+SAME_CALL(describe_process_memory, GetProcessMemoryInfo);
 SAME_CALL(sleep, Sleep);
 SAME_CALL(stack_limits, GetCurrentThreadStackLimits);
 SAME_CALL(random_bytes, SystemFunction036);
@@ -96,6 +106,15 @@ static_assert(sizeof(overlapped) == sizeof(OVERLAPPED) &&
               offsetof(overlapped, bytes) == offsetof(OVERLAPPED, InternalHigh) &&
               offsetof(overlapped, offset_high) == offsetof(OVERLAPPED, OffsetHigh) &&
               offsetof(overlapped, event) == offsetof(OVERLAPPED, hEvent));
+static_assert(create_new == CREATE_NEW && disk_file == FILE_TYPE_DISK && pages_writable == PAGE_READWRITE &&
+              view_readable == FILE_MAP_READ);
+static_assert(sizeof(file_information) == sizeof(BY_HANDLE_FILE_INFORMATION) &&
+              offsetof(file_information, written) == offsetof(BY_HANDLE_FILE_INFORMATION, ftLastWriteTime) &&
+              offsetof(file_information, links) == offsetof(BY_HANDLE_FILE_INFORMATION, nNumberOfLinks));
+static_assert(sizeof(memory_status) == sizeof(MEMORYSTATUSEX) &&
+              offsetof(memory_status, physical_bytes) == offsetof(MEMORYSTATUSEX, ullTotalPhys));
+static_assert(sizeof(process_memory) == sizeof(PROCESS_MEMORY_COUNTERS) &&
+              offsetof(process_memory, resident_bytes) == offsetof(PROCESS_MEMORY_COUNTERS, WorkingSetSize));
 static_assert(sizeof(found_file) == sizeof(WIN32_FIND_DATAW) &&
               offsetof(found_file, name) == offsetof(WIN32_FIND_DATAW, cFileName));
 static_assert(sizeof(rename_request) == sizeof(FILE_RENAME_INFO) &&

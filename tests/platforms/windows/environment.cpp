@@ -1,7 +1,7 @@
 // What only the environment of Windows has to deal with. The laws of all systems are in tests/env/native.cpp.
 
-#include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/env/paths.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/env/stacked_thread.hpp>
 #include <phantomdb/env/windows.hpp>
 

@@ -8,6 +8,7 @@
 
 #include <phantomdb/cluster/calls.hpp>
 #include <phantomdb/cluster/groups/keys.hpp>
+#include <phantomdb/env/per_thread.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -88,10 +89,7 @@ private:
         int misses = 0;
     };
 
-    static turn& own_turn() {
-        static thread_local turn own;
-        return own;
-    }
+    static turn& own_turn() { return per_thread<turn>(); }
 
     /// The request leaves after the call, so its times are above those of all commits that the caller has seen.
     std::shared_ptr<round> join(std::unique_lock<std::mutex>& hold, int misses) {

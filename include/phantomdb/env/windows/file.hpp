@@ -3,7 +3,7 @@
 
 #if defined(_WIN32)
 
-#include <phantomdb/base/windows_calls.hpp>
+#include <phantomdb/env/windows/calls.hpp>
 #include <phantomdb/env/windows/errors.hpp>
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 
 #if defined(_WIN32)
 
-#include <phantomdb/base/windows_calls.hpp>
 #include <phantomdb/env/system_error.hpp>
+#include <phantomdb/env/windows/calls.hpp>
 
 #include <algorithm>
 #include <string>

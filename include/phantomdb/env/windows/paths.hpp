@@ -9,6 +9,7 @@
 #include <phantomdb/env/windows.hpp>
 
 #include <cstdint>
+#include <cstdlib>
 #include <exception>
 #include <string>
 
@@ -41,6 +42,20 @@ inline std::string relative_path(std::string const& path, std::string const& dir
 inline std::string scratch_directory() {
     return detail::path_of(
         detail::text_of_call([](wchar_t* into, win32::dword room) { return win32::temporary_path(room, into); }));
+}
+
+inline std::string temporary_directory() {
+    wchar_t const* const directory = ::_wgetenv(L"TMPDIR");
+    return directory != nullptr && *directory != L'\0' ? detail::path_of(directory) : scratch_directory();
+}
+
+/// Windows has no such files, so they are installed beside the program.
+inline char const* default_time_zone_directory() {
+    static std::string const directory =
+        join(parent(detail::path_of(detail::text_of_call(
+                 [](wchar_t* into, win32::dword room) { return win32::program_path(nullptr, into, room); }))),
+             "zoneinfo");
+    return directory.c_str();
 }
 
 inline void remove_tree(std::string const& path) noexcept {

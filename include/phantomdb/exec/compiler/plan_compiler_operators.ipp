@@ -1,7 +1,7 @@
 /// @file Defines the operator half of `plan_compiler`: everything that reads, but joins.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/exec/compiler/row_demand.hpp>
 #include <phantomdb/exec/compiler/wanted_values.hpp>
 #include <phantomdb/exec/operators/filter.hpp>

@@ -4,7 +4,7 @@
 /// out as ranges, because `\w`, `\d`, `\s` and `.` have other members in SQL.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/functions/documents/ecma_pattern.hpp>
 #include <phantomdb/functions/documents/filter.hpp>

@@ -1,7 +1,7 @@
 /// @file Registers the SQL functions over documents: those of docs/guides/documents.md, and the parts that sql/documents/ writes statements of.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/documents/expression.hpp>
 #include <phantomdb/functions/documents/filter.hpp>
 #include <phantomdb/functions/documents/id.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines what functions/documents/id.hpp declares.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/documents/id.hpp>
 #include <phantomdb/functions/documents/path.hpp>
 #include <phantomdb/value/uuid.hpp>

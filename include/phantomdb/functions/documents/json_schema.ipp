@@ -1,7 +1,7 @@
 /// @file Defines how a document is validated by a JSON Schema.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/functions/documents/ecma_pattern.hpp>
 #include <phantomdb/functions/documents/json_schema.hpp>
 #include <phantomdb/value/document.hpp>

@@ -1,7 +1,7 @@
 /// @file Defines the functions `jsonb_path_…(document, path [, variables [, silent]])` and the operators `@?` and `@@`.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/packed/json_path_walk.hpp>
 
 namespace phantomdb::packed {

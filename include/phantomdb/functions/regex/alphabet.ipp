@@ -1,7 +1,7 @@
 /// @file Defines how characters are divided into letters.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/regex/alphabet.hpp>
 
 #include <algorithm>

@@ -1,14 +1,9 @@
 /// @file Defines sets of characters, and which characters are letters.
 #pragma once
 
+#include <phantomdb/env/character_classes.hpp>
 #include <phantomdb/functions/regex/character_set.hpp>
 #include <phantomdb/value/letter_case.hpp>
-
-#include <locale.h>
-#include <wctype.h>
-#if defined(__APPLE__)
-#include <xlocale.h>
-#endif
 
 #include <algorithm>
 #include <array>
@@ -23,19 +18,6 @@ namespace {
 
 constexpr char32_t last_of_unicode = 0x10ffff;
 
-#if !defined(_WIN32)  // its C library knows no characters beyond 16 bits
-/// The locale that knows Unicode; null where the machine has none, and then the tables of utf8.hpp have to do.
-locale_t unicode_locale() {
-    static locale_t const locale = [] {
-        for (char const* name : {"C.UTF-8", "C.utf8", "en_US.UTF-8"}) {
-            if (locale_t found = ::newlocale(LC_CTYPE_MASK, name, nullptr)) return found;
-        }
-        return locale_t{};
-    }();
-    return locale;
-}
-#endif
-
 constexpr std::array<char const*, 14> set_names{"alnum", "alpha", "ascii", "blank", "cntrl", "digit",  "graph",
                                                 "lower", "print", "punct", "space", "upper", "xdigit", "word"};
 
@@ -44,19 +26,13 @@ character_set make_named_set(std::string_view name) {
     bool const word = name == "word";
     std::string const known(word ? "alnum" : name);
     std::wctype_t const type = std::wctype(known.c_str());
-#if !defined(_WIN32)
-    locale_t const locale = unicode_locale();
-    wctype_t const type_in_locale = locale ? ::wctype_l(known.c_str(), locale) : type;
-#endif
+    auto const is_in_system_class = env::character_class(known);
     auto const belongs = [&](char32_t c) {
         if (word && c == '_') return true;
-#if defined(_WIN32)
-        if (c == '\t') return known == "blank" || known == "space" || known == "cntrl";  // not printable, as on POSIX
-        if (known == "blank") return c == ' ';                                           // unknown to its wctype
-#else
-        if (locale) return ::iswctype_l(static_cast<wint_t>(c), type_in_locale, locale) != 0;
-#endif
-        if (c < 0x80) return std::iswctype(static_cast<wint_t>(c), type) != 0;
+        // C libraries disagree about the tab, and some lack the class of blanks.
+        if (c == '\t') return known == "blank" || known == "space" || known == "cntrl";
+        if (c < 0x80) return known == "blank" ? c == ' ' : std::iswctype(static_cast<wint_t>(c), type) != 0;
+        if (is_in_system_class) return is_in_system_class(c);
         if (known == "lower") return utf8::to_upper(c) != c;
         if (known == "upper") return utf8::to_lower(c) != c;
         return (known == "alnum" || known == "alpha" || known == "graph" || known == "print") &&
@@ -161,20 +137,14 @@ character_set const* named_set(std::string_view name) {
 char32_t lower_case(char32_t c) {
     if (c < 0x80) return c >= 'A' && c <= 'Z' ? c + 32 : c;
     if (c > last_of_unicode) return c;
-#if !defined(_WIN32)
-    if (locale_t const locale = unicode_locale())
-        return static_cast<char32_t>(::towlower_l(static_cast<wint_t>(c), locale));
-#endif
+    if (auto const other = env::lower_case(c)) return *other;
     return utf8::to_lower(c);
 }
 
 char32_t upper_case(char32_t c) {
     if (c < 0x80) return c >= 'a' && c <= 'z' ? c - 32 : c;
     if (c > last_of_unicode) return c;
-#if !defined(_WIN32)
-    if (locale_t const locale = unicode_locale())
-        return static_cast<char32_t>(::towupper_l(static_cast<wint_t>(c), locale));
-#endif
+    if (auto const other = env::upper_case(c)) return *other;
     return utf8::to_upper(c);
 }
 

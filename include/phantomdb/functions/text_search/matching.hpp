@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/value/packed/tsquery.hpp>
 
 #include <boost/container/small_vector.hpp>

@@ -2,7 +2,7 @@
 /// positions at which its matches end, or the complement of a set, and the operators combine shifted sets.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/text_search/matching.hpp>
 
 #include <cstring>

@@ -1,7 +1,7 @@
 /// @file Implements the four templates of dictionaries, and each thread's cache of configurations.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/functions/text_search/normalizer.hpp>
 #include <phantomdb/functions/text_search/stop_words.hpp>

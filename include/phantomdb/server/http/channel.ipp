@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/env/clocks.hpp>
 #include <phantomdb/server/http/channel.hpp>
 
 #include <boost/beast/http/parser.hpp>
@@ -102,9 +103,7 @@ std::string http_date_now() {
     static constexpr char const* days[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
     static constexpr char const* months[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                              "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-    std::time_t const now = std::time(nullptr);
-    std::tm utc{};
-    ::gmtime_r(&now, &utc);
+    std::tm const utc = env::utc_calendar_time(std::time(nullptr));
     char text[96];
     std::snprintf(text, sizeof text, "%s, %02d %s %d %02d:%02d:%02d GMT", days[utc.tm_wday], utc.tm_mday,
                   months[utc.tm_mon], utc.tm_year + 1900, utc.tm_hour, utc.tm_min, utc.tm_sec);

@@ -8,8 +8,6 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include <sys/socket.h>
-
 #include <algorithm>
 #include <list>
 #include <thread>
@@ -83,9 +81,8 @@ struct port::state {
         auto const endpoint = socket.remote_endpoint(failed);
         remote_end const from{endpoint_text(endpoint), server::is_loopback(endpoint.address())};
         socket.set_option(tcp::no_delay(true), failed);
-        socket.native_non_blocking(false, failed);
-        int const descriptor = socket.release(failed);
-        if (failed) return;
+        int const descriptor = env::release_socket(socket, failed);
+        if (descriptor < 0) return;
         auto const place = clients.emplace(clients.end(), descriptor, tls);
         try {
             place->worker = env::stacked_thread(stack_bytes, [this, place, from] {
@@ -100,22 +97,23 @@ struct port::state {
     /// On the client's thread.
     void converse(client& with, remote_end from) const noexcept {
         constexpr char tls_handshake = 0x16;
-        int const descriptor = with.wire.descriptor();
+        env::stream_socket& socket = with.wire.socket();
         try {
             with.wire.limit_waiting(patience);
             char first = 0;
-            from.is_encrypted = tls && ::recv(descriptor, &first, 1, MSG_PEEK) == 1 && first == tls_handshake;
+            from.is_encrypted =
+                tls && socket.receive({&first, 1}, /*only_peeks=*/true).bytes == 1 && first == tls_handshake;
             if (from.is_encrypted) with.wire.encrypt();
             serve(with.talk, from);
         } catch (std::exception const&) {  // the client is gone; the handler answers all else
         }
         with.wire.finish();
         // Closing with unread bytes resets the connection, and a client that still sends would not see why it was refused.
-        ::shutdown(descriptor, SHUT_WR);
+        socket.stop_sending();
         with.wire.limit_waiting(std::chrono::seconds(1));
         auto const until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
         char unread[16384];
-        while (::recv(descriptor, unread, sizeof unread, 0) > 0 && std::chrono::steady_clock::now() < until) {
+        while (socket.receive(unread).bytes > 0 && std::chrono::steady_clock::now() < until) {
         }
     }
 

@@ -3,7 +3,7 @@
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/sql/bind/binding.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/bind/lineage.hpp>

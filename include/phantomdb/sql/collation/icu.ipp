@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/catalog_text.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 
@@ -37,7 +38,7 @@ std::int32_t icu_length(std::string_view text) {
 /// Valid until the thread's next call.
 UCollator const* collator_of(std::string_view locale) {
     constexpr std::size_t most_kept = 64;
-    thread_local std::map<std::string, icu::LocalUCollatorPointer, std::less<>> kept;
+    auto& kept = per_thread<std::map<std::string, icu::LocalUCollatorPointer, std::less<>>>();
     if (auto const known = kept.find(locale); known != kept.end()) return known->second.getAlias();
     UErrorCode status = U_ZERO_ERROR;
     icu::LocalUCollatorPointer collator(ucol_open(icu_name(locale).c_str(), &status));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/value/utf8.hpp>
 
@@ -26,9 +27,9 @@ constexpr char16_t unaccent_rules[] =
 /// Valid until the thread's next call.
 std::string const& unaccented_character(std::string_view character) {
     constexpr std::size_t most_kept = 4096;
-    thread_local std::map<std::string, std::string, std::less<>> kept;
+    auto& kept = per_thread<std::map<std::string, std::string, std::less<>>, struct unaccent_cache>();
     if (auto const known = kept.find(character); known != kept.end()) return known->second;
-    thread_local std::unique_ptr<icu::Transliterator> rules;
+    auto& rules = per_thread<std::unique_ptr<icu::Transliterator>, struct unaccent_transliterator>();
     if (!rules) {
         UParseError place;
         UErrorCode status = U_ZERO_ERROR;

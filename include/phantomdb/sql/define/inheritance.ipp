@@ -1,7 +1,7 @@
 /// @file Defines what sql/define/inheritance.hpp declares.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/inheritance.hpp>

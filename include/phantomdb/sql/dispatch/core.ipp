@@ -4,7 +4,7 @@
 #include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/storage/spill/memory_budget.hpp>
 
 #include <fmt/format.h>
@@ -19,7 +19,7 @@ namespace {
 
 std::uint64_t random_seed() {
     std::uint64_t seed = 0;
-    env::posix().fill_random(std::span<char>(reinterpret_cast<char*>(&seed), sizeof seed));
+    env::native().fill_random(std::span<char>(reinterpret_cast<char*>(&seed), sizeof seed));
     return seed;
 }
 

@@ -130,7 +130,7 @@ void refuse_bytes(std::string_view before, std::string const& what, std::string 
 bool convert_to_utf8(std::string_view bytes, std::string const& encoding,
                      function_ref<void(std::string_view, std::size_t)> emit) {
     UErrorCode status = U_ZERO_ERROR;
-    if (encoding.find('/') != encoding.npos) status = U_ILLEGAL_ARGUMENT_ERROR;  // ICU would look for a file
+    if (encoding.find_first_of("/\\") != encoding.npos) status = U_ILLEGAL_ARGUMENT_ERROR;  // ICU would look for a file
     // PostgreSQL calls the code pages WIN1252 and so on.
     bool const is_short = encoding.size() <= 7 && folded(encoding).starts_with("win");
     icu::LocalUConverterPointer const from(

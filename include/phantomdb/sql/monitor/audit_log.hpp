@@ -6,7 +6,7 @@
 /// Logins have files of their own, so that no stranger can push changes out of the log.
 #pragma once
 
-#include <phantomdb/env/posix.hpp>
+#include <phantomdb/env/native.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
 
@@ -36,7 +36,7 @@ public:
 private:
     struct stream {
         char const* name;
-        std::shared_ptr<env::posix::file_type> file{};
+        std::shared_ptr<env::native::file_type> file{};
         bool needs_sync = false, is_new = false;
     };
     std::string path_of(stream const& which, bool is_older = false) const;
@@ -46,7 +46,7 @@ private:
     void write_waiting_logins() noexcept;
 
     std::string const directory_, folder_;
-    env::posix environment_;
+    env::native environment_;
     std::mutex mutex_;
     stream changes_{"changes"}, logins_{"logins"};
     std::mutex waiting_mutex_;  // taken after the other, and never held while the disk works

@@ -1,12 +1,12 @@
 /// @file Defines the members of `audit_log`.
 #pragma once
 
+#include <phantomdb/env/file_stream.hpp>
 #include <phantomdb/sql/monitor/audit_log.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 
 #include <boost/json/serialize.hpp>
 
-#include <fstream>
 #include <utility>
 
 namespace phantomdb::sql::monitor {
@@ -39,7 +39,7 @@ std::string audit_log::path_of(stream const& which, bool is_older) const {
 
 void audit_log::open(stream& which) {
     environment_.create_directory(folder_);
-    which.file = std::make_shared<env::posix::file_type>(environment_.open(path_of(which), env::open_mode::write));
+    which.file = std::make_shared<env::native::file_type>(environment_.open(path_of(which), env::open_mode::write));
     which.is_new = true;
     // A line that a crash or a full disk has torn must not take the next one with it.
     char last = '\n';
@@ -116,10 +116,10 @@ void audit_log::read(std::function<void(audit_entry const&)> const& visit) {
     for (stream const* const which : {&changes_, &logins_}) {
         std::unique_lock hold(mutex_);  // no renaming between the two
         write_waiting_logins();
-        std::ifstream files[] = {std::ifstream(path_of(*which, true)), std::ifstream(path_of(*which))};
+        env::file_stream files[] = {env::file_stream(path_of(*which, true)), env::file_stream(path_of(*which))};
         hold.unlock();
-        for (std::ifstream& file : files) {
-            for_each_json_line(file, [&](json_line const& line) {
+        for (env::file_stream& file : files) {
+            for_each_json_line(file.stream(), [&](json_line const& line) {
                 audit_entry entry;
                 entry.at = line.moment("at");
                 entry.pid = static_cast<std::int32_t>(line.number("pid"));

@@ -22,7 +22,9 @@ namespace phantomdb::sql::monitor {
 
 namespace {
 
-std::ifstream open_backup_list(std::string const& directory) { return std::ifstream(directory + "/backups.jsonl"); }
+std::ifstream open_backup_list(std::string const& directory) {
+    return std::ifstream(std::filesystem::path(directory) / "backups.jsonl", std::ios::binary);
+}
 
 /// Reads only the end of the list, which grows for ever.
 std::int64_t last_backup_in(std::string const& directory) {

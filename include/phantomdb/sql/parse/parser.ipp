@@ -1,9 +1,9 @@
 /// @file Implements `parse` over libpg_query and Boost.JSON.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/env/left_behind.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/sql/parse/membership_options.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/parse/parser_threads.hpp>

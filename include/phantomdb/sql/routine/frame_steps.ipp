@@ -1,7 +1,7 @@
 /// @file Implements how a `frame` goes through the steps of its program.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
 #include <phantomdb/value/array.hpp>

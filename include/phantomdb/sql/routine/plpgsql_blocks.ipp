@@ -1,8 +1,8 @@
 /// @file Implements the parsing of blocks, declarations, branches and loops of PL/pgSQL.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/routine/plpgsql_parser.hpp>
 

@@ -4,7 +4,7 @@
 /// run with its role and settings.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>

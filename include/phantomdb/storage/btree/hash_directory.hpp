@@ -19,6 +19,7 @@
 #pragma once
 
 #include <phantomdb/codec/varint.hpp>
+#include <phantomdb/env/pages.hpp>
 #include <phantomdb/storage/btree/reader_epochs.hpp>
 #include <phantomdb/storage/tree_node.hpp>
 
@@ -33,10 +34,6 @@
 #include <new>
 #include <string_view>
 #include <utility>
-
-#if defined(__linux__)
-#include <sys/mman.h>
-#endif
 
 namespace phantomdb::storage {
 
@@ -220,12 +217,7 @@ private:
             if (memory == nullptr) throw std::bad_alloc();
             auto const at = reinterpret_cast<std::uintptr_t>(memory);
             cells = reinterpret_cast<cell*>((at + sizeof(cell) - 1) & ~(sizeof(cell) - 1));
-#if defined(__linux__) && defined(MADV_HUGEPAGE)
-            constexpr std::uintptr_t huge = std::uintptr_t{2} << 20;
-            std::uintptr_t const from = (at + huge - 1) & ~(huge - 1);
-            std::uintptr_t const to = (at + bytes()) & ~(huge - 1);
-            if (from < to) ::madvise(reinterpret_cast<void*>(from), to - from, MADV_HUGEPAGE);  // advice
-#endif
+            env::advise_huge_pages(memory, bytes());
         }
         slab(slab const&) = delete;
         slab& operator=(slab const&) = delete;

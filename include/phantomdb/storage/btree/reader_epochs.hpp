@@ -9,7 +9,7 @@
 /// lock-freedom", 2004.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 
 #include <atomic>
 #include <cstdint>

@@ -1,8 +1,8 @@
 /// @file Defines `memtable_arena`, memory that is given out in pieces and taken back all at once.
 #pragma once
 
-#include <phantomdb/base/aligned.hpp>
 #include <phantomdb/base/assert.hpp>
+#include <phantomdb/env/pages.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -11,10 +11,6 @@
 #include <memory>
 #include <new>
 #include <vector>
-
-#if defined(__linux__)
-#include <sys/mman.h>
-#endif
 
 namespace phantomdb::storage::lsm {
 
@@ -29,11 +25,9 @@ public:
         if (size < bytes) size = (bytes + 4095) & ~std::size_t{4095};
         blocks_.reserve(blocks_.size() + 1);
         std::size_t const alignment = size % largest_block == 0 ? largest_block : std::size_t{4096};
-        void* const memory = allocate_for_pages(alignment, size);
+        void* const memory = env::allocate_for_pages(alignment, size);
         if (memory == nullptr) throw std::bad_alloc();
-#if defined(__linux__) && defined(MADV_HUGEPAGE)
-        if (alignment == largest_block) ::madvise(memory, size, MADV_HUGEPAGE);  // advice: failing costs only speed
-#endif
+        if (alignment == largest_block) env::advise_huge_pages(memory, size);
         blocks_.emplace_back(memory);
         at_ = static_cast<char*>(memory);
         left_ = size;

@@ -1,7 +1,7 @@
 /// @file Defines `run_file`, an open run: index and filter in memory, blocks through the cache.
 #pragma once
 
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 #include <phantomdb/storage/columnar/row_assembly.hpp>
 #include <phantomdb/storage/lsm/block_cache.hpp>
 #include <phantomdb/storage/lsm/bloom_filter.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/functions/collation_library.hpp>
 #include <phantomdb/functions/system_services.hpp>

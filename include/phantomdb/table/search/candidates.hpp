@@ -1,7 +1,7 @@
 /// @file Defines `candidate_finder`, which turns steps and key queries into sorted streams of rows.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/table/postings/row_cursor.hpp>
 #include <phantomdb/table/search/entry_scan.hpp>
 

@@ -1,7 +1,7 @@
 /// @file Defines `json_path`, the tree of a SQL/JSON path, and `json_path_parser`, which makes it from text.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 
 #include <utility>

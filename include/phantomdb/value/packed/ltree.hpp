@@ -3,7 +3,7 @@
 /// A value is its canonical text. A dot sorts before every character of a label, so paths sort by their bytes.
 #pragma once
 
-#include <phantomdb/base/stack_left.hpp>
+#include <phantomdb/env/stack_left.hpp>
 #include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 #include <phantomdb/value/utf8.hpp>

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/env/processor.hpp>
 #include <phantomdb/exec/vector/simd/avx2.hpp>
 #include <phantomdb/exec/vector/simd/neon.hpp>
 #include <phantomdb/exec/vector/simd/scalar.hpp>
@@ -30,9 +31,9 @@ constexpr byte_positions set_bits = [] {
 }  // namespace
 
 std::span<word_kernels const> available_kernels() {
-#if defined(__x86_64__) && !defined(_WIN32)  // GCC does not align the stack for AVX2 on Windows.
+#if defined(__x86_64__)
     static constexpr std::array all{scalar_kernels, avx2_kernels};
-    return std::span(all).first(__builtin_cpu_supports("avx2") != 0 ? 2 : 1);
+    return std::span(all).first(env::can_use_avx2() ? 2 : 1);
 #elif defined(__aarch64__) && defined(__ARM_NEON)
     static constexpr std::array all{scalar_kernels, neon_kernels};
     return all;

@@ -28,6 +28,17 @@ struct found_file {
     dword attributes, times[6], size[2], reserved[2];
     wchar_t name[260], short_name[14];
 };
+struct file_information {
+    dword attributes, created[2], accessed[2], written[2], volume, size_high, size_low, links, index_high, index_low;
+};
+struct memory_status {
+    dword struct_bytes = sizeof(memory_status), load_percent = 0;
+    std::uint64_t physical_bytes = 0, others[6]{};
+};
+struct process_memory {
+    dword struct_bytes, page_faults;
+    std::size_t peak_resident_bytes, resident_bytes, others[6];
+};
 /// The name goes on behind the struct.
 struct rename_request {
     dword flags;
@@ -41,7 +52,8 @@ inline bool is_valid(handle opened) { return reinterpret_cast<std::intptr_t>(ope
 inline constexpr dword generic_read = 0x8000'0000, generic_write = 0x4000'0000, delete_access = 0x1'0000,
                        add_file_access = 2, add_directory_access = 4;
 inline constexpr dword share_nothing = 0, share_all = 7;
-inline constexpr dword open_existing = 3, open_always = 4;
+inline constexpr dword disk_file = 1, pages_writable = 4, view_readable = 4;
+inline constexpr dword create_new = 1, open_existing = 3, open_always = 4;
 inline constexpr dword flag_overlapped = 0x4000'0000, flag_delete_on_close = 0x0400'0000,
                        flag_backup_semantics = 0x0200'0000, flag_open_reparse_point = 0x0020'0000;
 inline constexpr dword attribute_directory = 0x10, attribute_reparse_point = 0x400, no_attributes = 0xffff'ffff;
@@ -74,6 +86,11 @@ int lock_file(handle, dword flags, dword reserved, dword size_low, dword size_hi
 int overlapped_result(handle, overlapped*, dword* done, int wait) __asm__("GetOverlappedResult");
 int flush_file(handle) __asm__("FlushFileBuffers");
 int file_size(handle, std::int64_t* size) __asm__("GetFileSizeEx");
+dword file_kind(handle) __asm__("GetFileType");
+int describe_file(handle, file_information*) __asm__("GetFileInformationByHandle");
+handle create_mapping(handle, void* security, dword protection, dword size_high, dword size_low, wchar_t const* name) __asm__("CreateFileMappingW");
+void* map_view(handle mapping, dword access, dword offset_high, dword offset_low, std::size_t size) __asm__("MapViewOfFile");
+int unmap_view(void const* address) __asm__("UnmapViewOfFile");
 int change_file(handle, int kind, void* request, dword request_bytes) __asm__("SetFileInformationByHandle");
 
 dword file_attributes(wchar_t const* name) __asm__("GetFileAttributesW");
@@ -90,6 +107,10 @@ dword temporary_path(dword room, wchar_t* into) __asm__("GetTempPathW");
 
 void precise_time(std::uint64_t* tenths_of_microseconds_since_1601) __asm__("GetSystemTimePreciseAsFileTime");
 dword process_id() __asm__("GetCurrentProcessId");
+handle this_process() __asm__("GetCurrentProcess");
+dword program_path(handle library, wchar_t* into, dword room) __asm__("GetModuleFileNameW");
+int describe_memory(memory_status*) __asm__("GlobalMemoryStatusEx");
+int describe_process_memory(handle, process_memory*, dword struct_bytes) __asm__("K32GetProcessMemoryInfo");
 void sleep(dword milliseconds) __asm__("Sleep");
 void stack_limits(std::uintptr_t* lowest, std::uintptr_t* end) __asm__("GetCurrentThreadStackLimits");
 /// RtlGenRandom: the generator behind BCryptGenRandom, from a library that every program is linked with.

@@ -6,7 +6,7 @@
 #include <cstddef>  // says whether this is libstdc++
 
 #if defined(_WIN32) && defined(__GLIBCXX__)
-#include <cxxabi.h>
+#include <phantomdb/env/thread_exit.hpp>
 #endif
 
 namespace phantomdb {
@@ -19,7 +19,7 @@ template <class T, class Name = T>
     thread_local constinit T* object = nullptr;
     if (object == nullptr) {
         object = new T();
-        abi::__cxa_thread_atexit([](void* ended) { delete static_cast<T*>(ended); }, object, nullptr);
+        env::call_at_thread_exit([](void* ended) { delete static_cast<T*>(ended); }, object);
     }
     return *object;
 #else

@@ -1,4 +1,4 @@
-#include <phantomdb/base/per_thread.hpp>
+#include <phantomdb/env/per_thread.hpp>
 
 #include "support/catch.hpp"
 

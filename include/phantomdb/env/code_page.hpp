@@ -1,7 +1,7 @@
 /// @file Defines `upper_half_of`, which asks the system what the bytes of an encoding stand for. For value/text_encoding.ipp alone.
 #pragma once
 
-#include <phantomdb/base/windows_calls.hpp>
+#include <phantomdb/env/windows/calls.hpp>
 
 #if !defined(_WIN32)
 #include <iconv.h>

@@ -1,4 +1,4 @@
-#include <phantomdb/base/find_bytes.hpp>
+#include <phantomdb/env/find_bytes.hpp>
 
 #include "support/catch.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #if defined(_WIN32)
-#include <phantomdb/base/windows_calls.hpp>
+#include <phantomdb/env/windows/calls.hpp>
 #else
 #include <pthread.h>
 #endif

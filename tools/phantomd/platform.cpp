@@ -1,4 +1,30 @@
-#include "supervisor.hpp"
+#include "platform.hpp"
+
+#if defined(_WIN32)
+
+#include <phantomdb/env/windows/standard_streams.hpp>
+
+#include <csignal>
+
+void prepare_process() { phantomdb::env::prepare_standard_streams(); }
+void request_stop() { std::raise(SIGTERM); }
+void notify_supervisor(std::string_view /*lines*/) {}
+
+void set_startup_signals() {
+    // Windows ends the process as soon as the handler for a closed console returns, and otherwise after five seconds.
+    auto const stop_when_closed = [](DWORD event) -> BOOL {
+        if (event != CTRL_CLOSE_EVENT) return FALSE;
+        request_stop();
+        ::Sleep(INFINITE);
+        return TRUE;
+    };
+    std::signal(SIGBREAK, SIG_DFL);  // This installs the C library's handler, so that the newer one precedes it.
+    ::SetConsoleCtrlHandler(stop_when_closed, TRUE);
+}
+
+#else
+
+#include <phantomdb/env/descriptors.hpp>
 
 #include <sys/socket.h>
 #include <sys/time.h>
@@ -47,8 +73,18 @@ void notify_supervisor(std::string_view lines) {
                      std::generic_category().message(problem) + ". Unset it where no service manager listens.\n";
 }
 
-void heed_signals_as_first_process() {
+void prepare_process() {
+    std::signal(SIGPIPE, SIG_IGN);
+    phantomdb::env::raise_open_file_limit();  // LSM tables and clients can need more than the usual 1024.
+}
+
+void request_stop() { ::kill(::getpid(), SIGTERM); }
+
+void set_startup_signals() {
+    std::signal(SIGHUP, SIG_IGN);
     // The kernel drops signals for which process 1 has no handler: a node that waits for its cluster could not be stopped.
     if (::getpid() != 1) return;
     for (int const signal : {SIGTERM, SIGINT}) std::signal(signal, [](int number) { std::_Exit(128 + number); });
 }
+
+#endif
