@@ -48,7 +48,10 @@ if(TARGET phantomdb_c)
     install(FILES include/phantomdb.h DESTINATION ${CMAKE_INSTALL_INCLUDEDIR})
 endif()
 
-if(TARGET phantomd)
+if(TARGET phantomd AND WIN32)
+    set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME server)
+    include("${CMAKE_CURRENT_LIST_DIR}/windows/install.cmake")
+elseif(TARGET phantomd)
     set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME server)
     install(TARGETS phantomd phantomsql RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
     # systemd reads lib/, whatever CMAKE_INSTALL_LIBDIR is.

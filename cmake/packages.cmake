@@ -17,6 +17,13 @@ set(CPACK_ARCHIVE_COMPONENT_INSTALL ON)
 set(CPACK_ARCHIVE_SERVER_FILE_NAME phantomdb-${archive_suffix})
 set(CPACK_ARCHIVE_LIBRARY_FILE_NAME libphantomdb-dev-${archive_suffix})
 
+if(WIN32)  # A zip file holds the programs.
+    set(CPACK_GENERATOR ZIP)
+    set(CPACK_COMPONENTS_ALL server)
+    include(CPack)
+    return()
+endif()
+
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
