@@ -38,3 +38,16 @@ TEST_CASE("names tell objects of one type apart") {
     REQUIRE(per_thread<std::string, struct second>().empty());
     REQUIRE(per_thread<std::string, struct first>() == "one");
 }
+
+TEST_CASE("the destructor of a thread's object still sees that thread's plain variables") {
+    static thread_local int plain = 0;
+    static int seen = 0;
+    struct reader {
+        ~reader() { seen = plain; }
+    };
+    std::thread([] {
+        plain = 7;
+        per_thread<reader>();
+    }).join();
+    REQUIRE(seen == 7);
+}

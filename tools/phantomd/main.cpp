@@ -180,6 +180,7 @@ void stop_at_end_of_input() {
 
 void describe(CLI::App& app, command_line& line) {
     app.description(first_help);
+    app.allow_windows_style_options(false);  // A path may begin with a slash.
     app.footer(more_help);
     app.set_version_flag("--version", std::string("phantomd ") + version_text);
     app.add_option("--data,-D", line.data, "data directory; created if it does not exist");

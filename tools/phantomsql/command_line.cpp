@@ -143,6 +143,7 @@ void choose_output_format(std::string const& format, invocation& asked) {
 
 std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
     CLI::App app{usage_head};
+    app.allow_windows_style_options(false);  // A path may begin with a slash.
     arguments& given = asked.given;
     std::vector<std::string> words;
     std::string format;

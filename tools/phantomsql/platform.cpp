@@ -92,7 +92,8 @@ screen_size screen_of(int descriptor) {
 int character_width(char32_t character) {
     auto const c = static_cast<UChar32>(character);
     auto const category = U_GET_GC_MASK(c);
-    if ((category & (U_GC_CC_MASK | U_GC_CN_MASK)) != 0) return -1;
+    if ((category & (U_GC_CC_MASK | U_GC_CN_MASK | U_GC_ZL_MASK | U_GC_ZP_MASK)) != 0) return -1;
+    if (character == U'\u00ad') return 1;  // Terminals show the soft hyphen.
     if ((category & (U_GC_MN_MASK | U_GC_ME_MASK | U_GC_CF_MASK)) != 0) return 0;
     auto const width = u_getIntPropertyValue(c, UCHAR_EAST_ASIAN_WIDTH);
     return width == U_EA_WIDE || width == U_EA_FULLWIDTH ? 2 : 1;

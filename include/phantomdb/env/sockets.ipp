@@ -73,7 +73,8 @@ stream_socket::transfer stream_socket::receive(std::span<char> into, bool only_p
 }
 
 stream_socket::transfer stream_socket::send(std::string_view bytes) const {
-    return transfer_when_ready(true, [&] { return ::send(descriptor_, bytes.data(), transfer_size(bytes.size()), 0); });
+    std::span const data(bytes);
+    return transfer_when_ready(true, [&] { return ::send(descriptor_, data.data(), transfer_size(data.size()), 0); });
 }
 
 void stream_socket::set_timeout(std::chrono::milliseconds limit) {

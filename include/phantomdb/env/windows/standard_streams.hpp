@@ -27,6 +27,7 @@ inline void prepare_standard_streams() {
     _fmode = _O_BINARY;
     for (int descriptor = is_console(0) ? 1 : 0; descriptor <= 2; ++descriptor) ::_setmode(descriptor, _O_BINARY);
     std::setvbuf(stderr, nullptr, _IONBF, 0);
+    if (is_console(1)) std::setvbuf(stdout, nullptr, _IONBF, 0);  // The default writes single bytes of characters.
     if (!is_console(1) && !is_console(2)) return;
     static UINT const code_page = ::GetConsoleOutputCP();
     ::SetConsoleOutputCP(CP_UTF8);
