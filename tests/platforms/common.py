@@ -59,13 +59,18 @@ def pip_install(work: pathlib.Path, requirement: str) -> pathlib.Path:
     return work / "packages"
 
 
-def run_form(name: str, short: Callable[[pathlib.Path], bool], long: Callable[[pathlib.Path], bool]) -> int:
+def report(name: str, is_well: bool, output: str = "") -> bool:
+    print(f"{name}: {'passed' if is_well else 'FAILED'}\n{'' if is_well else output}", end="", flush=True)
+    return is_well
+
+
+def run_form(name: str, **forms: Callable[[pathlib.Path], bool]) -> int:
     """The main of a check, with the arguments `short|long FOLDER`. Only the short form is skipped (77) for a missing tool."""
     form, folder = sys.argv[1:]
     work = pathlib.Path(folder).resolve() / name
     work.mkdir(parents=True, exist_ok=True)
     try:
-        return 0 if {"short": short, "long": long}[form](work) else 1
+        return 0 if forms[form](work) else 1
     except Missing as problem:
         print(f"skipped: {problem}" if form == "short" else problem)
         return 77 if form == "short" else 1

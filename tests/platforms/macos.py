@@ -82,4 +82,4 @@ def long_form(work: pathlib.Path) -> bool:
 
 
 if __name__ == "__main__":
-    sys.exit(common.run_form("macos", lambda work: core_compiles(work, "arm64"), long_form))
+    sys.exit(common.run_form("macos", short=lambda work: core_compiles(work, "arm64"), long=long_form))

@@ -21,6 +21,7 @@ from collections.abc import Iterator
 
 import common
 import windows_build
+from common import report
 
 
 def short_form(work: pathlib.Path) -> bool:
@@ -55,11 +56,6 @@ def run(command: list[str], folder: pathlib.Path) -> tuple[bool, str]:
     """Whether it ended well, and what it printed."""
     done = subprocess.run(command, cwd=folder, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=3600)
     return done.returncode == 0, done.stdout.decode(errors="replace").replace("\r\n", "\n")
-
-
-def report(name: str, is_well: bool, output: str = "") -> bool:
-    print(f"{name}: {'passed' if is_well else 'FAILED'}\n{'' if is_well else output}", end="", flush=True)
-    return is_well
 
 
 def page_program_runs(work: pathlib.Path) -> bool:
@@ -115,4 +111,4 @@ def long_form(work: pathlib.Path) -> bool:
 
 
 if __name__ == "__main__":
-    sys.exit(common.run_form("windows", short_form, long_form))
+    sys.exit(common.run_form("windows", short=short_form, long=long_form))

@@ -189,7 +189,10 @@ inline program_result run_program(std::vector<std::string> command, std::string 
     return {status, read_file(options.output), read_file(options.errors)};
 }
 
-/// The path of a tool of this build, for instance `phantomd`.
-inline std::string tool(std::string const& name) { return build_path(name); }
+/// The path of a tool of this build, for instance `phantomd`. PHANTOMDB_TOOLS can name another folder of tools.
+inline std::string tool(std::string const& name) {
+    char const* const folder = std::getenv("PHANTOMDB_TOOLS");
+    return folder != nullptr ? folder + ("/" + name) : build_path(name);
+}
 
 }  // namespace phantomdb::test
