@@ -147,7 +147,7 @@ class Server(Programs):
     def test_a_backup_and_its_archive_restore_on_both_systems(self):
         server = self.start("server", "--archive", str(self.folder / "archive"))
         self.sql(server, TABLES + insert(1, 200))
-        backup = self.sql(server, "show data_directory")[0][: -len("server/data")] + "full"  # On Windows, it begins with a drive.
+        backup = "".join(re.findall(r'data="([A-Z]:)', server.log())) + str(self.folder / "full")  # Windows needs the drive.
         self.run_program(FOREIGN / "phantomsql", f"postgresql://postgres@127.0.0.1:{server.port}/postgres", "backup", backup)
         contents = self.sql(server, insert(201, 300) + CONTENTS)
         server.process.send_signal(signal.SIGINT)
@@ -239,6 +239,9 @@ class Shell(Programs):
                 screen += os.read(terminal, 4096)
 
         type_and_await("", "=>")
+        deadline = time.monotonic() + 60
+        while termios.tcgetattr(terminal)[3] & termios.ICANON and time.monotonic() < deadline:
+            time.sleep(0.01)  # Wine takes the terminal over only after the prompt.
         type_and_await("select upper('bär');\r", "BÄR.*=>")
         type_and_await("do $$ begin raise notice '%', 6 * 707; perform pg_sleep(1000); end $$;\r", "4242")
         type_and_await("\x03", "canceling.*=>")
