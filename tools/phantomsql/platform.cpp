@@ -30,6 +30,7 @@ namespace windows = phantomdb::env::detail;
 std::atomic<bool> is_input_interrupted = false;
 std::atomic<void (*)(int)> interrupt_handler = nullptr;
 std::atomic<bool> is_running_command = false;
+std::atomic<unsigned> read_phase = 0;  // It counts the starts and ends of console reads, so it is odd during one.
 
 HANDLE handle_of(int descriptor) { return std::bit_cast<HANDLE>(::_get_osfhandle(descriptor)); }
 
@@ -138,10 +139,12 @@ typed_input read_typed_line(std::string& line) {
         if (is_input_interrupted) return typed_input::interrupted;
         std::wstring piece(16384, L'\0');  // The console accepts no longer line than this.
         DWORD size = 0;
-        if (!::ReadConsoleW(handle_of(STDIN_FILENO), piece.data(), static_cast<DWORD>(piece.size()), &size, nullptr) &&
-            ::GetLastError() != ERROR_OPERATION_ABORTED)
-            return typed_input::end;
-        if (size == 0) {
+        ++read_phase;
+        bool const has_read = ::ReadConsoleW(handle_of(STDIN_FILENO), piece.data(), static_cast<DWORD>(piece.size()),
+                                             &size, nullptr) != 0;
+        ++read_phase;
+        if (!has_read && ::GetLastError() != ERROR_OPERATION_ABORTED) return typed_input::end;
+        if (size == 0 || is_input_interrupted) {
             // Ctrl-C ends the read before its handler runs, which must not hit the next line.
             for (int waits = 0; waits < 100 && !is_input_interrupted; ++waits) ::Sleep(10);
             return typed_input::interrupted;
@@ -155,8 +158,17 @@ typed_input read_typed_line(std::string& line) {
 }
 
 void interrupt_typed_input() {
+    unsigned const phase = read_phase;
     is_input_interrupted = true;
-    ::CancelIoEx(handle_of(STDIN_FILENO), nullptr);
+    if (phase % 2 == 0) return;
+    for (int waits = 0; waits < 20; ++waits) {
+        ::Sleep(10);
+        if (read_phase != phase) return;
+    }
+    // Wine does not end the read by itself, and canceling the read breaks its console. So this presses Enter.
+    INPUT_RECORD const enter{KEY_EVENT, {{TRUE, 1, VK_RETURN, 0, {L'\r'}, 0}}};
+    DWORD written = 0;
+    ::WriteConsoleInputW(handle_of(STDIN_FILENO), &enter, 1, &written);
 }
 
 int run_command(std::string const& line) {
