@@ -48,6 +48,11 @@ def transfer(keys: list[str]) -> str:
     return "begin;\n" + "".join(f"update t set n = n + 1 where id = {key};\n" for key in keys) + "commit;\n"
 
 
+def random_transfer(*groups: list[str]) -> str:
+    cases = [" ".join(f"when :pick = {i} then {key}" for i, key in enumerate(keys[:100])) for keys in groups]
+    return "".join(f"\\set pick random(0, 99)\n\\set k{i} case {case} end\n" for i, case in enumerate(cases)) + transfer([":k0", ":k1"])
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("old", type=pathlib.Path)
@@ -64,9 +69,13 @@ def main() -> None:
         wait_for(new, f"select count(distinct leader) = 3 and bool_and(shards.state = 'settled') from {owners}")
         # Other nodes lead both groups, so that the locks cost the same in both transactions.
         keys = sql(new, f"""select string_agg(id::text, ',') from {owners} join t on shard = phantom.shard_of('t', id)
-            where id < 100 and leader <> (select node from phantom.cluster where self) group by raft_group""")
+            where id < 1000 and leader <> (select node from phantom.cluster where self) group by raft_group""")
         first, second = (line.split(",") for line in keys.splitlines())
-        compare("one group against two", (new, transfer(first[:2])), (new, transfer([first[0], second[0]])), 1, arguments.rounds)
+        for rows, one, two in (
+            ("random", random_transfer(first, first[::-1]), random_transfer(first, second)),
+            ("the same", transfer(first[:2]), transfer([first[0], second[0]])),
+        ):
+            compare(f"one group against two, {rows} rows", (new, one), (new, two), 1, arguments.rounds)
 
 
 if __name__ == "__main__":
