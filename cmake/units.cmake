@@ -18,6 +18,7 @@ set(units_of_engine
     "database           database/* exec/* exec/*/*"
     "instance           instance/* instance/*/*"
     "search_indexes     table/postings/* table/search/*"
+    "vector_indexes     table/vectors/* functions/vectors/* value/packed/*"
     "table              table/* table/*/* catalog/*"
     "patterns           functions/regex/* functions/documents/*"
     "key_classes        functions/search/*"
@@ -53,6 +54,7 @@ set(units_of_sql
     "functions_1        functions/[a-i]*"
     "functions_2        functions/*"
     "formats            formats/* formats/sqlite/* formats/xlsx/*"
+    "models             models/* sql/models/*"
     "import             sql/import/* sql/collation/* value/*")
 set(units_of_client
     "transport          client/address client/channel client/login client/server_connection"

@@ -14,6 +14,8 @@ foreach(source IN LISTS sources)
         set(library phantomdb_c)
     elseif(name STREQUAL "break_your_program")
         set(library phantomdb_testing)
+    elseif(name STREQUAL "hybrid_search")
+        set(library phantomdb_sql)
     elseif(name STREQUAL "http_service" AND TARGET phantomdb_client)
         set(library phantomdb_client)
     endif()
@@ -24,6 +26,9 @@ foreach(source IN LISTS sources)
     target_link_libraries(${name} PRIVATE ${library} phantomdb_strict)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples"
                                              LINKER_LANGUAGE CXX)  # The link options are those of the C++ compiler.
+    if(name STREQUAL "hybrid_search")  # It needs a model, so tests/vectors/ runs it.
+        continue()
+    endif()
     set(shell "")
     if(TARGET phantomsql AND EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sql")
         set(shell -DSHELL=$<TARGET_FILE:phantomsql>)

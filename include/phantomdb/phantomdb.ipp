@@ -128,6 +128,9 @@
 #include <phantomdb/functions/text_search/rewriting.ipp>
 #include <phantomdb/functions/text_search/tokenizer.ipp>
 #include <phantomdb/functions/text_search/vector_functions.ipp>
+#include <phantomdb/functions/vectors/distances.ipp>
+#include <phantomdb/functions/vectors/functions.ipp>
+#include <phantomdb/functions/vectors/kernels.ipp>
 #include <phantomdb/instance/archive/archive.ipp>
 #include <phantomdb/instance/backup.ipp>
 #include <phantomdb/instance/configuration.ipp>
@@ -217,6 +220,11 @@
 #include <phantomdb/table/search/nearest_scan.ipp>
 #include <phantomdb/table/search/search_index.ipp>
 #include <phantomdb/table/search/search_method.ipp>
+#include <phantomdb/table/vectors/clustering.ipp>
+#include <phantomdb/table/vectors/code_block.ipp>
+#include <phantomdb/table/vectors/space.ipp>
+#include <phantomdb/table/vectors/tree_editor.ipp>
+#include <phantomdb/table/vectors/vector_method.ipp>
 #include <phantomdb/table/writer_methods.ipp>
 #include <phantomdb/value/array_forms.ipp>
 #include <phantomdb/value/cast.ipp>
@@ -230,6 +238,8 @@
 #include <phantomdb/value/named_time_zone.ipp>
 #include <phantomdb/value/numeric.ipp>
 #include <phantomdb/value/packed.ipp>
+#include <phantomdb/value/packed/vector_forms.ipp>
+#include <phantomdb/value/packed/vectors.ipp>
 #include <phantomdb/value/record.ipp>
 #include <phantomdb/value/record_forms.ipp>
 #include <phantomdb/value/temporal_styles.ipp>

@@ -157,6 +157,10 @@
 #include <phantomdb/instance/archive/groups/group_replay.ipp>
 #include <phantomdb/instance/archive/groups/merged_log.ipp>
 #include <phantomdb/instance/archive/groups/restore_point.ipp>
+#include <phantomdb/models/model.ipp>
+#include <phantomdb/models/onnx_model.ipp>
+#include <phantomdb/models/tree_model.ipp>
+#include <phantomdb/models/word_piece.ipp>
 #include <phantomdb/plan/fragments.ipp>
 #include <phantomdb/plan/optimizer.ipp>
 #include <phantomdb/server/admission.ipp>
@@ -389,6 +393,10 @@
 #include <phantomdb/sql/large_objects/store.ipp>
 #include <phantomdb/sql/leader_duties.ipp>
 #include <phantomdb/sql/maintenance.ipp>
+#include <phantomdb/sql/models/functions.ipp>
+#include <phantomdb/sql/models/keep_filled.ipp>
+#include <phantomdb/sql/models/prediction.ipp>
+#include <phantomdb/sql/models/stored_models.ipp>
 #include <phantomdb/sql/monitor/activity.ipp>
 #include <phantomdb/sql/monitor/alerts.ipp>
 #include <phantomdb/sql/monitor/audit_log.ipp>

@@ -80,7 +80,7 @@ class Structs(HeaderTest):
     def test_awkward_schema(self) -> None:
         counts, warnings = self.check(FILES / "awkward.sql", FILES / "engines.sql", uses='#include "awkward.cpp.in"')
         self.assertEqual(warnings, (FILES / "warnings.expected").read_text(encoding="utf-8"))
-        self.assertEqual((len(counts), sum(counts)), (15, 15))
+        self.assertEqual((len(counts), sum(counts)), (16, 16))
         self.execute("./program", "data")
 
     @unittest.skipUnless(CHINOOK.exists(), "the corpus has no Chinook")

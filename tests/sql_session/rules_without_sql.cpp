@@ -67,7 +67,7 @@ std::string sample_argument(pdb::function_signature const& function, std::size_t
         return "'" + name + "'::text" + (type == pdb::type_id::text ? "" : "::" + kind + "::oid");
     };
     if (type == pdb::type_id::boolean) return "true";
-    if (type == pdb::type_id::float8) return "0::float8";
+    if (type == pdb::type_id::float8 || pdb::is_polymorphic(type)) return "0::float8";
     if (type != pdb::type_id::text && type != pdb::type_id::oid && type != pdb::type_id::regclass)
         return "1::" + std::string(pdb::facts(type).pg_name);
     if (is_about("has_")) {
@@ -342,7 +342,8 @@ TEST_CASE("typed queries take a child table, and refuse a parent, whose children
 TEST_CASE("every function about the system answers a rule as it does in a session") {
 #define X(enumerator, ...) pdb::function_id::enumerator,
     constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
-    constexpr pdb::function_id of_sessions[] = {PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)};
+    constexpr pdb::function_id of_sessions[] = {PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
+                                                    PHANTOMDB_MODEL_FUNCTIONS(X)};
 #undef X
     std::vector<std::string> calls;
     for (pdb::function_id const id : of_sessions) calls.push_back(sample_call(id));

@@ -5,6 +5,7 @@
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/configuration.hpp>
+#include <phantomdb/models/onnx_session.hpp>
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/faults.hpp>
 #include <phantomdb/server/http/port.hpp>
@@ -540,6 +541,7 @@ void warn_of_unused_options(CLI::App const& app, std::string_view task, std::set
 
 int main(int argument_count, char* arguments[]) {
     prepare_process();
+    phantomdb::models::disable_onnx_telemetry();
     command_line line;
     CLI::App app;
     describe(app, line);

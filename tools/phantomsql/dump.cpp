@@ -132,7 +132,7 @@ public:
         routines(routines_after::types);
         casts("<= 1");
         domain_constraints("Conditions of domains", true);
-        auto const made = tables();
+        auto made = tables();
         routines(routines_after::tables);
         casts("= 2");
         if (has_rows(" FROM pg_proc WHERE oid >= 16384")) section("Aggregates", users_aggregates());
@@ -150,7 +150,11 @@ public:
         casts("= 3");
         if (bodies_.has_late())
             section("Bodies of routines that use tables, views or types", bodies_.late_definitions());
-        // Rows may name any relation, as regclass.
+        // Rows may name any relation, as regclass. Generated columns may call models.
+        std::ranges::stable_partition(made, [](auto const& relation) {
+            auto const& [oid, name, stores_rows] = relation;
+            return name.starts_with("_phantom_models.") || name.starts_with("\"_phantom_models\".");
+        });
         for (auto const& [oid, name, stores_rows] : made) {
             if (stores_rows) rows(oid, name);
         }

@@ -41,6 +41,7 @@ std::string library_type(type_id id, int type_modifier) {
         case type_id::timestamptz: return "pdb::timestamptz";
         case type_id::interval: return "pdb::interval";
         case type_id::uuid: return "pdb::uuid";
+        case type_id::vector: return type_modifier > 0 ? "pdb::vector<" + std::to_string(type_modifier) + ">" : "";
         case type_id::point: return "pdb::point";
         default:
             return is_range(id) && !is_user_range(id) ? "pdb::range<" + library_type(subtype_of(id), -1) + ">" : "";

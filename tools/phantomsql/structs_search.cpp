@@ -51,6 +51,7 @@ searched_member member_of_search_index(table_mapping const& table, index_entry c
     if (index.method == "gist" && is_range(type))
         return {phantomdb::detail::is_no_overlap(index.exclusion) ? "no_overlap" : "range_index", column};
     if (index.method == "gist" && type == phantomdb::type_id::point) return {"point_index", column};
+    if (index.method == "hnsw" && type == phantomdb::type_id::vector) return {"vector_index", column};
     if (index.method != "gin") return {};
     if (is_array(type) || type == phantomdb::type_id::jsonb) return {"inverted_index", column};
     if (is_searchable_text(table, column) && index.definition.find("gin_trgm_ops)") != std::string::npos)
@@ -74,6 +75,11 @@ std::string search_index_option(table_mapping const& table, index_entry const& i
     std::string option =
         "pdb::" + searched.option + "<" + cpp_literal(index.name) + ", " + table.pointer(searched.column);
     if (!searched.configuration.empty()) option += ", " + cpp_literal(std::string(searched.configuration));
+    for (std::size_t i = 0; char const* const metric : {"euclidean", "inner_product", "cosine", "taxicab"}) {
+        if (index.definition.find(std::string(phantomdb::vector_classes[i++]) + ")") != std::string::npos &&
+            index.method == "hnsw")
+            option.append(", pdb::").append(metric);
+    }
     if (!equal.empty()) option += ", pdb::per<" + equal + ">";
     return option + ">";
 }

@@ -19,9 +19,11 @@ inline constexpr system_view catalog_views[] = {
     {2618, "pg_rewrite", "ev_qual text = '<>'; ev_action text = phantom_view_tree(ev_class)"},
 
     // ---- views ----
-    {2612, "pg_language", R"(oid oid = id; lanname = word; lanowner oid = 10; lanispl bool = id > 14; lanpltrusted bool = id >= 14;
+    {2612, "pg_language", R"(oid oid = id; lanname = word; lanowner oid = 10; lanispl bool = id = 13563; lanpltrusted bool = id in (14, 13563);
         lanplcallfoid oid = 0; laninline oid = 0; lanvalidator oid = 0; lanacl _text)",
-        "(values (12, 'internal'), (13, 'c'), (14, 'sql'), (13563, 'plpgsql')) l (id, word)"},
+        "(values (12, 'internal'), (13, 'c'), (14, 'sql'), (13563, 'plpgsql') union all "
+        "select * from (values (9011, 'onnx'), (9012, 'trees')) m "
+        "where exists (select from pg_proc where prolang in (9011, 9012))) l (id, word)"},
     {2753, "pg_opfamily", "oid oid = oid; opfmethod oid = opcmethod; opfname = opcname; opfnamespace oid = opcnamespace; opfowner oid = opcowner", "pg_opclass"},
     // pg_dump writes the privileges of system objects where they differ from these.
     {3394, "pg_init_privs", "objoid oid = id; classoid oid = class; objsubid int4 = 0; privtype char = 'i'; initprivs _text = acl", R"(

@@ -43,6 +43,11 @@ inline constexpr built_in_extension built_in_extensions[] = {
     {"uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)",
      " uuid_generate_v1 uuid_generate_v1mc uuid_generate_v3 uuid_generate_v4 uuid_generate_v5 uuid_nil uuid_ns_dns"
      " uuid_ns_oid uuid_ns_url uuid_ns_x500 "},
+    {"vector", "0.8.1", "vector data type and ivfflat and hnsw access methods",
+     " vector halfvec sparsevec l2_distance cosine_distance l1_distance inner_product hamming_distance "
+     "jaccard_distance vector_dims vector_norm l2_norm l2_normalize binary_quantize subvector vector_l2_ops "
+     "vector_ip_ops vector_cosine_ops vector_l1_ops halfvec_l2_ops halfvec_ip_ops halfvec_cosine_ops halfvec_l1_ops "
+     "sparsevec_l2_ops sparsevec_ip_ops sparsevec_cosine_ops sparsevec_l1_ops bit_hamming_ops bit_jaccard_ops "},
 };
 
 /// Null where none has the name.

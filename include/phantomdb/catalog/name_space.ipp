@@ -52,7 +52,8 @@ std::optional<type_id> find_type(std::string_view name) {
 }
 
 std::optional<type_id> find_extension_type(std::string_view name) {
-    for (type_id type : {type_id::hstore, type_id::citext, type_id::ltree, type_id::lquery, type_id::ltxtquery}) {
+    for (type_id type : {type_id::hstore, type_id::citext, type_id::ltree, type_id::lquery, type_id::ltxtquery,
+                         type_id::vector, type_id::halfvec, type_id::sparsevec}) {
         if (facts(type).pg_name == name) return type;
         if (facts(array_of(type)).pg_name == name) return array_of(type);
     }

@@ -44,7 +44,7 @@ inline constexpr value_function value_functions[] = {
     {"hybrid_tableam_handler", 9002}, {"lsmhandler", 9003}, {"hybridhandler", 9004}, {"columnar_tableam_handler", 9007},
     {"columnarhandler", 9008},
     {"gisthandler", 332}, {"ginhandler", 333}, {"spghandler", 334}, {"brinhandler", 335}, {"blhandler", 9005},
-    {"bm25handler", 9006},
+    {"bm25handler", 9006}, {"hnswhandler", 9009}, {"ivfflathandler", 9010},
     {"byteaout", 31}, {"charout", 33}, {"namein", 34}, {"nameout", 35}, {"int2in", 38}, {"int2out", 39},
     {"int2vectorin", 40}, {"int2vectorout", 41}, {"int4in", 42}, {"int4out", 43}, {"regprocin", 44},
     {"regprocout", 45}, {"textin", 46}, {"textout", 47}, {"oidvectorin", 54}, {"oidvectorout", 55},

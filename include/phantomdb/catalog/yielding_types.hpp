@@ -43,7 +43,9 @@ inline std::optional<type_id> find_built_in_type(name_space const& names, std::s
 /// Returns whether a function came with these types. It must not make calls of users' functions ambiguous.
 inline bool is_yielding_function(function_signature const& function) {
     return is_yielding_type(function.result) || std::ranges::any_of(function.arguments, is_yielding_type) ||
-           function.name == "strip" || function.name == "normalize" || function.name == "is_normalized";
+           is_vector(function.arguments[0]) || function.name == "hamming_distance" ||
+           function.name == "jaccard_distance" || function.name == "strip" || function.name == "normalize" ||
+           function.name == "is_normalized";
 }
 
 }  // namespace phantomdb::sql

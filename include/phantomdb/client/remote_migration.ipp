@@ -52,6 +52,15 @@ private:
             throw error(errc::feature_not_supported,
                         "table " + name + " has children, which typed queries do not read");
         if (table.kind == 0) require_migration(errc::undefined_table, "relation " + name + " does not exist");
+        if (holds_for_any(shape.record->members, [](member_shape const& member) {
+                return array_of(member.type.id) == array_of(type_id::vector);
+            })) {
+            // The client knows types by their OIDs, which pgvector does not fix.
+            if (!is_phantomdb_)
+                throw error(errc::feature_not_supported, "the vectors of table " + name + " need a PhantomDB server");
+            if (migrates_ && query_rows(connection_, "select 1 from pg_extension where extname = 'vector'").empty())
+                add("create extension if not exists vector schema " + identifier(options_.schema));
+        }
         detail::require_same_columns(table.descriptor, shape);
         if (migrates_) add_enum_types(shape);
         if (table.kind == 0) create_table(shape);

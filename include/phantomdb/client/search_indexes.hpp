@@ -19,6 +19,11 @@ inline bool has_search_keys(stored_index const& index, table_shape const& shape,
     if (index.columns != column_list(shape, key.columns) || !index.expression.empty()) return false;
     if (key.search == search_kind::trigram) return index.definition.find("gin_trgm_ops)") != std::string::npos;
     if (key.search == search_kind::no_overlap) return phantomdb::detail::is_no_overlap(index.exclusion);
+    if (key.search == search_kind::vector) {
+        return index.definition.find(std::string(vector_classes[key.metric]) + ")") != std::string::npos &&
+               (key.recall_percent <= 95 ||
+                index.options.find("recall=" + phantomdb::detail::recall_option(key)) != std::string::npos);
+    }
     if (key.search != search_kind::bm25) return true;
     auto const has_configuration = [&](std::string const& prefix) {
         return (index.options + ";").find("text_config=" + prefix + std::string(key.configuration) + ";") !=
@@ -40,10 +45,12 @@ inline std::string search_index_ddl(table_shape const& shape, key_shape const& k
     std::string const configuration = sql::quote_text(key.configuration);
     if (key.search == search_kind::text) searched = "to_tsvector(" + configuration + ", " + searched + ")";
     if (key.search == search_kind::trigram) searched += " " + class_prefix + "gin_trgm_ops";
+    if (key.search == search_kind::vector) searched += " " + std::string(vector_classes[key.metric]);
     std::string keys = column_list(shape, key.columns.first(key.columns.size() - 1));
     append_item(keys, searched);
     return "create index " + identifier(key.name) + " on " + identifier(shape.name) + " using " +
            std::string(key.search_method()) + " (" + keys + ")" +
+           (key.recall_percent > 95 ? " with (recall = " + phantomdb::detail::recall_option(key) + ")" : "") +
            (key.search == search_kind::bm25 ? " with (text_config = " + configuration + ")" : "");
 }
 

@@ -88,7 +88,7 @@ private:
     void read_columns() {
         for (sql_row const row :
              about_tables("a.attnum, a.attname, a.atttypid::int8, a.attnotnull, a.attidentity::text, "
-                          "a.attgenerated::text, pg_get_expr(d.adbin, d.adrelid)",
+                          "a.attgenerated::text, pg_get_expr(d.adbin, d.adrelid), a.atttypmod",
                           "join pg_attribute a on a.attrelid = t.oid and a.attnum > 0 and not a.attisdropped "
                           "left join pg_attrdef d on d.adrelid = t.oid and d.adnum = a.attnum")) {
             schema::column_descriptor& column = table_of(row).descriptor.columns.emplace_back();
@@ -101,6 +101,7 @@ private:
             column.type.id = types_.contains(type) ? type_id::enumeration : type_by_oid(type).id;
             if (types_.contains(type)) table_of(row).enum_types[column.name] = types_[type].name;
             column.default_expression = row[7].text();
+            if (is_vector(column.type.id)) column.type.modifier = row[8].as<int>();
             if (!row[6].text().empty()) column.generated = schema::generation::always_stored;
             if (row[5].text().empty()) continue;
             column.generated = row[5].text() == "a" ? schema::generation::always_as_identity

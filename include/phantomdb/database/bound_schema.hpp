@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/catalog/model_tables.hpp>
 #include <phantomdb/database/stored_predicate.hpp>
 #include <phantomdb/database/stored_search.hpp>
 #include <phantomdb/query/text_uses.hpp>
@@ -9,6 +10,7 @@
 #include <phantomdb/schema/materialized.hpp>
 #include <phantomdb/schema/table.hpp>
 #include <phantomdb/schema/table_layout.hpp>
+#include <phantomdb/value/modifier.hpp>
 
 #include <algorithm>
 #include <bit>
@@ -44,6 +46,7 @@ struct bound_schema {
     std::vector<bound_table> tables;  ///< in the order of the schema
     query::text_uses collated;        ///< the same as of a table, for text with the collation of the database
     bool has_collations = false;      ///< false if all text is compared by its bytes
+    exec::model_tables models;
 
     bound_table const& of(table_shape const& shape) const {
         for (auto const& table : tables) {
@@ -181,6 +184,10 @@ inline void require_same_columns(schema::table_descriptor const& table, table_sh
                                  std::string(facts(member.type.id).name),
                              "Change the member's type, or the column's with ALTER TABLE.");
         }
+        if (is_vector(column.type.id) && column.type.modifier >= 0 && column.type != member.type)
+            throw_difference(shape,
+                             name + " is stored as " + name_of(column.type) + ", the member is " + name_of(member.type),
+                             "Change the dimensions of the member.");
         if (member.not_null && !table.is_never_null(static_cast<std::size_t>(columns[i]))) {
             throw_difference(shape, name + " may be null, the member may not",
                              "Make the member std::optional, or the column NOT NULL with ALTER TABLE.");
@@ -236,6 +243,7 @@ inline std::shared_ptr<bound_schema const> bind_schema(schema::catalog const& ca
                                                        std::span<table_shape const* const> shapes) {
     auto made = std::make_shared<bound_schema>();
     made->version = catalog.version();
+    made->models = sql::find_model_tables(catalog, catalog.schema(home)->database);
     schema::collation_descriptor const& default_collation = catalog.database(catalog.schema(home)->database)->collation;
     detail::add_collated(made->collated, 0, default_collation);
     made->has_collations = !default_collation.is_bytewise();

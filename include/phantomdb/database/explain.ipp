@@ -54,7 +54,9 @@ private:
                                                     "primary key of", "range of the primary key of",
                                                     "unique key of",  "range of a key of"};
         if (plan::is_search(node.access))
-            out_ += node.access == plan::access::nearest ? "best first from a search index of" : "search index of";
+            out_ += node.access == plan::access::candidates ? "candidates from a vector index of"
+                    : node.access == plan::access::nearest  ? "best first from a search index of"
+                                                            : "search index of";
         else out_ += plan::enters_arrays(node.access) ? "path index of" : ways[static_cast<std::size_t>(node.access)];
         out_ += ' ';
         out_ += table.name;

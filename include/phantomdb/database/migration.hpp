@@ -8,6 +8,7 @@
 /// anything is written.
 #pragma once
 
+#include <phantomdb/catalog/extension_list.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/database/bound_schema.hpp>
 #include <phantomdb/database/stored_placement.hpp>
@@ -76,6 +77,7 @@ public:
             else table.feed = required_feed(*from_, table);
             bool changed = !found;
             add_enum_types(*shape, table);
+            add_vector_extension(*shape);
             changed |= change_engine(table, *shape);
             changed |= add_columns(table, *shape, static_cast<bool>(found));
             changed |= add_sequence(table, *shape, static_cast<bool>(found));
@@ -108,6 +110,20 @@ public:
     exec::own_definitions const& defined() const { return defined_; }
 
 private:
+    /// SQL can name the type, and a dump can be restored, only with the extension.
+    void add_vector_extension(table_shape const& shape) {
+        auto const has_vectors = [](member_shape const& member) {
+            return array_of(member.type.id) == array_of(type_id::vector);
+        };
+        if (!holds_for_any(shape.record->members, has_vectors)) return;
+        schema::database_descriptor owner = *edit_.now().database(edit_.now().schema(home_)->database);
+        owner.extensions = sql::extensions_of(edit_.now(), owner.id);
+        if (std::ranges::count(owner.extensions, "vector", &schema::extension_descriptor::name) > 0) return;
+        owner.extensions.push_back({stored_.new_id(transaction_, 1), home_, "vector",
+                                    std::string(sql::find_built_in_extension("vector")->comment)});
+        edit_.put(std::move(owner));
+    }
+
     /// The table of that name, or null. A table made beside a view, a sequence or an index of the name could not be found.
     schema::catalog::shared<schema::table_descriptor> find_stored(table_shape const& shape) const {
         auto const taken = edit_.now().find_relation(home_, shape.name);
@@ -507,7 +523,9 @@ private:
             auto const target = std::ranges::find(layout->indexes, wanted.second, &schema::table_layout::index::id);
             auto const position = static_cast<std::size_t>(target - layout->indexes.begin());
             auto const builder =
-                target->has_method() ? exec::method_of(*target).make_builder({*layout, *target}) : nullptr;
+                target->has_method()
+                    ? exec::method_of(*target).make_builder({*layout, *target, nullptr, transaction_.spill_account()})
+                    : nullptr;
             each_row(wanted.first, [&](auto const&, std::string_view key, schema::row_reference row) {
                 if (builder) builder->add({key, row}, put);
                 else writer.add_index_entry(*layout, position, key, row);

@@ -162,6 +162,7 @@ constexpr std::string_view uses_of_index(search_kind kind) {
         case search_kind::text: return "matches in its own configuration";
         case search_kind::bm25: return "order_by(bm25(...)) with take and no other sort key";
         case search_kind::point: return "order_by(distance(...)) with take and no other sort key";
+        case search_kind::vector: return "nearest in its own metric, with == on each member of per";
         default: return "containment and overlap";
     }
 }

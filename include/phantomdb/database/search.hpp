@@ -5,6 +5,7 @@
 #pragma GCC diagnostic ignored "-Wsign-conversion"  // See phantomdb.hpp.
 
 #include <phantomdb/query/search_functions.hpp>
+#include <phantomdb/query/vector_functions.hpp>
 #include <phantomdb/schema/search_columns.hpp>
 #include <phantomdb/schema/search_options.hpp>
 

@@ -17,6 +17,7 @@ constexpr std::string_view operators_of(table_shape const& table, key_shape cons
         case search_kind::range:
         case search_kind::no_overlap: return "&& @> <@ = -|- << >>";
         case search_kind::point: return "<-> ~=";
+        case search_kind::vector: return vector_operators[key.metric];
         case search_kind::none: break;
     }
     return {};
@@ -50,7 +51,8 @@ constexpr std::int16_t searched_column(table_shape const& table, key_shape const
 constexpr plan::index_facts search_facts_of(table_shape const& table, key_shape const& key) {
     plan::index_facts known;
     known.partial = true;
-    bool const has_postings = key.search_method() != "gist";
+    known.is_vector = key.search == search_kind::vector;
+    bool const has_postings = key.search_method() != "gist" && !known.is_vector;
     for (std::int16_t const column : key.columns.first(key.columns.size() - 1))
         known.search_keys.push_back({column, "=", true, has_postings});
     known.search_keys.push_back({searched_column(table, key), operators_of(table, key), false, has_postings});

@@ -26,4 +26,8 @@ bool is_text_key(std::string_view expression, std::string_view configuration, st
 /// Whether the result of `pg_get_constraintdef` compares the last of its keys with `&&`, and the others with `=`.
 bool is_no_overlap(std::string_view definition);
 
+inline std::string recall_option(key_shape const& key) {
+    return key.recall_percent == 100 ? "1" : "0." + std::to_string(key.recall_percent);
+}
+
 }  // namespace phantomdb::detail

@@ -69,6 +69,12 @@ schema::index_descriptor describe_search_index(schema::table_descriptor const& t
     if (key.search == search_kind::trigram) index.keys.back().operator_class = "gin_trgm_ops";
     if (key.search == search_kind::text)
         index.keys.back() = text_search_key(table, index.keys.back().column, key.configuration);
+    if (key.search == search_kind::vector) {
+        index.keys.back().operator_class = vector_classes[key.metric];
+        if (key.recall_percent > 95) index.options.push_back("recall=" + recall_option(key));
+        if (schema::type_of_key(table, index.keys.back()).modifier < 0)
+            throw error(errc::invalid_parameter_value, "index \"" + index.name + "\" needs a column with dimensions");
+    }
     if (key.search == search_kind::no_overlap) {
         index.constraint = true;
         index.exclusion_operators.assign(index.keys.size(), "=");
@@ -118,6 +124,7 @@ int find_search_index(schema::table_descriptor const& table, table_shape const& 
             continue;
         if (wanted.is_exclusion() && (index.exclusion_operators != wanted.exclusion_operators || index.deferrable))
             continue;
+        if (wanted.option("recall") && index.option("recall") != wanted.option("recall")) continue;
         // The SQL of `bm25` names its index.
         if (key.search == search_kind::bm25 &&
             (index.name != key.name || index.text_configuration != key.configuration))

@@ -74,8 +74,9 @@ inline void put_layouts(bound_schema const& bound, array_view<table_shape const*
 }
 
 /// Runs a statement that sees `view`.
-inline void use_statement(exec::statement_view const& view, data_directory::engine& directory,
-                          exec::random_stream& random, std::int64_t began, statement_sink use) {
+inline void use_statement(exec::statement_view const& view, bound_schema const& bound,
+                          data_directory::engine& directory, exec::random_stream& random, std::int64_t began,
+                          statement_sink use) {
     arena memory;
     exec::call_context const call{memory,
                                   directory.settings,
@@ -84,7 +85,9 @@ inline void use_statement(exec::statement_view const& view, data_directory::engi
                                   directory.clock,
                                   began,
                                   directory.clock(),
-                                  work_stopper::statement_flag};
+                                  work_stopper::statement_flag,
+                                  nullptr,
+                                  &bound.models};
     use(view, call);
 }
 

@@ -243,7 +243,7 @@ void untyped_database::read(array_view<table_shape const*> tables, std::span<sch
         detail::put_layouts(*bound, tables, uses, layouts);
         exec::statement_view const statement(std::move(view));
         auto random = detail::fresh_random(parts);
-        detail::use_statement(statement, parts, random, parts.clock(), use);
+        detail::use_statement(statement, *bound, parts, random, parts.clock(), use);
     });
 }
 

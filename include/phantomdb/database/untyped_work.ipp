@@ -478,7 +478,7 @@ void untyped_work::read(array_view<table_shape const*> tables, std::span<schema:
     if (!engine_->random) engine_->random.emplace(detail::fresh_random(engine_->from->parts()));
     // `use` may come back here through a function of the caller, and definitions may have changed by then.
     std::shared_ptr<bound_schema const> const kept = engine_->bound;
-    detail::use_statement(view, engine_->from->parts(), *engine_->random, engine_->began, use);
+    detail::use_statement(view, engine_->tables(), engine_->from->parts(), *engine_->random, engine_->began, use);
 }
 
 void untyped_work::commit() {

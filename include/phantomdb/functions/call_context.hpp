@@ -21,6 +21,7 @@ struct spill_account;
 namespace phantomdb::exec {
 
 class system_services;  // functions/system_services.hpp
+struct model_tables;    // catalog/model_tables.hpp
 
 /// The random numbers of one session (xoshiro256**, Blackman and Vigna). Not thread-safe. Seed it from the environment's
 /// entropy: `gen_random_uuid()` is only as unpredictable as its seed.
@@ -79,11 +80,12 @@ struct call_context {
     std::int64_t statement_timestamp = 0;
     std::atomic<bool> const* cancelled = nullptr;  ///< set by another thread to stop the statement
     system_services* services = nullptr;           ///< for functions that ask the session; null where there is none
+    model_tables const* models = nullptr;          ///< Typed queries find their models there.
 
     /// The same surroundings with other memory for text.
     call_context with_memory(arena& scratch) const {
         return {scratch,   settings, session, random, clock, transaction_timestamp, statement_timestamp,
-                cancelled, services};
+                cancelled, services, models};
     }
 
     /// Throws 57014 if the statement was cancelled. Loops that may run long call it now and then.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/functions/kernel.hpp>
+#include <phantomdb/functions/single_row.hpp>
 #include <phantomdb/functions/system_services.hpp>
 #include <phantomdb/value/text_io.hpp>
 
@@ -14,6 +15,12 @@ inline nullable_datum ask(function_id which, call_context& context, call_argumen
     if (!context.services) {
         throw error(errc::feature_not_supported,
                     "function " + std::string(signature_of(which).name) + " needs a SQL session to run in");
+    }
+    if (calls_model(which)) {
+        return call_for_one_row(arguments, {signature_of(which).result}, [&](kernel_arguments const& work) {
+            if (!context.services->run_model(which, context, work))
+                raise(errc::feature_not_supported, "the function requires a SQL session");
+        });
     }
     if (which != function_id::split_at_key && which != function_id::shard_of_key)
         return context.services->ask(which, context, {arguments.values, arguments.size()});

@@ -14,6 +14,7 @@
 namespace phantomdb::exec {
 
 struct call_context;
+struct kernel_arguments;
 
 /// Implemented by the session of the SQL side. Called by the thread that runs the statement.
 class system_services : public index_routines {
@@ -55,6 +56,10 @@ public:
                             std::function<void(std::span<nullable_datum const>)> const&) {
         raise(errc::feature_not_supported, "the function requires a SQL session");
     }
+
+    /// Computes all rows of a call that `calls_model` or `calls_routine`, and whose first argument is constant. Returns false,
+    /// and does nothing, unless that runs a model.
+    virtual bool run_model(function_id, call_context&, kernel_arguments const&) { return false; }
 
     /// Sends the code, message and detail to the client as a NOTICE.
     virtual void send_notice(error const&) {}

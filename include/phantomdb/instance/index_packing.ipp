@@ -6,6 +6,7 @@
 
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/index_packing.hpp>
+#include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/postings/packer.hpp>
 
 #include <condition_variable>
@@ -49,10 +50,22 @@ public:
         }
     }
 
-    /// A crash may lose the commit, and then the deltas are still there.
-    postings::packer::outcome step(postings::packer& pass) {
-        std::lock_guard const hold(step_mutex_);
-        return pass.step(parts.begin({.synchronous = false}));
+    /// Packs while `goes_on` accepts the number of packed deltas, and returns that number. A crash may lose a commit, and
+    /// then the deltas are still there.
+    std::uint64_t pack(schema::object_id table, schema::object_id index, function_ref<bool(std::uint64_t)> goes_on) {
+        auto const described = parts.catalog->current()->table(table);
+        if (!described) return 0;
+        schema::table_layout const layout(described);
+        auto const target = std::ranges::find(layout.indexes, index, &schema::table_layout::index::id);
+        if (target == layout.indexes.end() || !target->has_method()) return 0;
+        auto const pass = exec::method_of(*target).make_packer({layout, *target});
+        if (!pass) return 0;
+        auto const is_current = [&] { return parts.catalog->current()->table(table) == described; };
+        while (goes_on(pass->packed())) {
+            std::lock_guard const hold(step_mutex_);
+            if (pass->step(parts.begin({.synchronous = false}), is_current) != postings::packer::outcome::more) break;
+        }
+        return pass->packed();
     }
 
     data_directory::engine& parts;
@@ -97,13 +110,12 @@ private:
         if (commits == state.idle_state || !takes_writes()) return;
         if (!parts.view().is_reachable(storage::object_prefix(index.id), storage::object_end(index.id))) return;
         std::uint64_t const before = std::exchange(state.backlog, postings::backlog_of(parts.view(), index.id));
-        if (state.backlog < idle_deltas) state.idle_state = commits;
-        if (state.backlog < (state.backlog == before ? idle_deltas : batch_deltas)) return;
-        postings::packer pass(table, index);
+        std::uint64_t const weighted = state.backlog * postings::backlog_weight(index);
+        if (weighted < idle_deltas) state.idle_state = commits;
+        if (weighted < (state.backlog == before ? idle_deltas : batch_deltas)) return;
         // The pass is bounded, so that steady writes to one index do not starve the others.
-        while (!is_stopping_ && is_enabled && pass.packed() < 4 * state.backlog &&
-               step(pass) == postings::packer::outcome::more) {
-        }
+        pack(table, index.id,
+             [&](std::uint64_t packed) { return !is_stopping_ && is_enabled && packed < 4 * state.backlog; });
     }
 
     std::mutex mutex_, step_mutex_;
@@ -126,9 +138,7 @@ void index_packing::stop() { worker_->stop(); }
 
 std::uint64_t index_packing::pack(schema::object_id table, schema::index_descriptor const& index,
                                   function_ref<void()> check) {
-    postings::packer pass(table, index);
-    while (worker_->takes_writes() && worker_->step(pass) == postings::packer::outcome::more) check();
-    return pass.packed();
+    return worker_->pack(table, index.id, [&](std::uint64_t) { return check(), worker_->takes_writes(); });
 }
 
 }  // namespace phantomdb

@@ -67,6 +67,7 @@ public:
                 PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
                 PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
                 PHANTOMDB_SLOT_FUNCTIONS(X)
+                PHANTOMDB_MODEL_FUNCTIONS(X)
                 PHANTOMDB_ORIGIN_FUNCTIONS(X)
 #undef X
             case function_id::read_time:

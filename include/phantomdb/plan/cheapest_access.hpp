@@ -159,7 +159,7 @@ private:
     }
 
     constexpr std::optional<priced_access> search_path(std::size_t ordinal, array_view<query::sort_key> order) const {
-        if (table_.is_partitioned && !order.empty()) return std::nullopt;
+        if (table_.is_partitioned && !order.empty() && !table_.indexes[ordinal].is_vector) return std::nullopt;
         auto match = match_search(q, table_, ordinal, source_, conjuncts_, unbound_, takes_any_bound_, order);
         if (node const scan = q.sources[source_].relation;
             match && scan != none && query::is_secured_scan(q.relations[scan])) {

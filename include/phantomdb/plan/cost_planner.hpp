@@ -105,6 +105,38 @@ private:
         return {p == none ? join_method::absent : join_method::leaf, startup_of(p), cost_of(p)};
     }
 
+    constexpr bool is_below_top_k_sort() const {
+        if (!hurried || limiting < 0 || rel(limiting).with_ties || wanted_order.empty()) return false;
+        node below = rel(limiting).left;
+        while (rel(below).kind == relation_kind::project) below = rel(below).left;
+        return rel(below).kind == relation_kind::sort;
+    }
+
+    constexpr bool has_vector_distance(node number) const {
+        expression const& e = q.expressions[number];
+        return (e.kind == expression_kind::call && is_vector_distance(e.function)) ||
+               holds_for_any(q.list(e.arguments), [&](node operand) { return has_vector_distance(operand); });
+    }
+
+    constexpr void weigh_vector_index(table_facts const& table, leaf_plans const& plans) {
+        plan_node const &exact = at(plans.cheapest), &search = at(plans.driven);
+        // A typed plan serves tables of all sizes, so it takes the index unless another one has more equalities.
+        if (!table.has_run_time_scans && exact.any_of == none && exact.equal.count < search.equal.count)
+            priced(plans.driven, rows_of(plans.driven), 0, 1);
+        // A scan reads a vector that is stored apart from its row even if the filter rejects the row.
+        constexpr double inline_bytes = 2000, read_apart = 2500;
+        search_step const order = step_at(out.view().list(search.search), 0);
+        auto const type = static_cast<type_id>(order.key_type);
+        double const element_bytes = type == type_id::vector ? 4 : type == type_id::halfvec ? 2 : 0;
+        double extra = element_bytes * order.key_modifier > inline_bytes ? read_apart : 0;
+        // A threshold on the distance makes it measure every row, too.
+        if (holds_for_any(out.view().list(exact.filter), [&](node c) { return has_vector_distance(c); }))
+            extra += 2 * costs::measured_vector;
+        double const read_rows = exact.access == access::full ? estimates::rows_of(table) : rows_of(plans.cheapest);
+        priced(plans.cheapest, rows_of(plans.cheapest), startup_of(plans.cheapest),
+               cost_of(plans.cheapest) + read_rows * extra);
+    }
+
     constexpr leaf_plans plans_of(join_graph const& graph, join_leaf const& side) {
         relation const& r = rel(side.relation);
         leaf_plans plans;
@@ -117,11 +149,17 @@ private:
             bool is_own_order = !wanted_order.empty();
             for (auto const& key : wanted_order)
                 is_own_order = is_own_order && uses(q, key.expression).within(side.sources);
-            if (is_own_order) {
-                if (auto const ordered = paths.cheapest(wanted_order))
+            // A vector index serves the first key of a top-k sort, whatever the other keys are.
+            bool const is_top_k = is_below_top_k_sort();
+            auto const is_vector_index = [](index_facts const& index) { return index.is_vector; };
+            if (is_own_order || (is_top_k && holds_for_any(tables[r.table].indexes, is_vector_index))) {
+                auto const ordered = paths.cheapest(wanted_order);
+                if (ordered && (ordered->choice.kind == access::candidates ? is_top_k : is_own_order))
                     plans.driven = priced_scan(side.relation, *ordered);
             }
         }
+        if (plans.driven != none && at(plans.driven).access == access::candidates)
+            weigh_vector_index(tables[r.table], plans);
         if (hurried && wanted_order.empty()) plans.driven = plans.cheapest;
         return plans;
     }
@@ -129,6 +167,13 @@ private:
     constexpr node priced_scan(node table, priced_access const& path) {
         double const call = tables[rel(table).table].distance;
         double startup = costs::seek + call, cost = path.cost + call, rows = path.choice.rows;
+        if (path.choice.kind == access::candidates) {
+            // It scans a tenth of the codes of a small table, and more if few rows pass the filter.
+            double const codes = lesser(path.choice.visited / 10, 10'000) * path.choice.visited / rows;
+            double const search = costs::vector_search + costs::scanned_code * lesser(codes, path.choice.visited);
+            startup += search;
+            cost += search + rows * costs::measured_vector;
+        }
         // From the last conjunct back: each one sees the rows that those before it have left.
         for (std::size_t i = path.choice.residual.size(); i-- > 0;) {
             node const c = path.choice.residual[i];

@@ -335,7 +335,8 @@ private:
     }
     void search(plan_node const& p, explained_node& made) {
         auto const steps = plan_.list(p.search);
-        bool const is_ordered = p.access == access::nearest;
+        bool const is_ordered = p.access != access::inverted;
+        if (p.access == access::candidates) made.label = "Vector Index Scan";
         growing_array<node> conjuncts;
         for (std::size_t at = is_ordered; at < step_count(steps);
              at += static_cast<std::size_t>(step_at(steps, at).size))

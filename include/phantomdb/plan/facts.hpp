@@ -53,7 +53,8 @@ struct index_facts {
     bool can_cover = false;  ///< It serves index-only scans that read no columns but `covered`.
     growing_array<query::node> covered{};
     bool is_columnar =
-        false;  ///< It serves only full scans of `covered`. It has no `columns`, and counts as `partial`.
+        false;               ///< It serves only full scans of `covered`. It has no `columns`, and counts as `partial`.
+    bool is_vector = false;  ///< It is a search index that serves only `access::candidates`.
 };
 
 /// What is known of the values in a table. Asked only where a plan depends on it, as finding it out takes time.

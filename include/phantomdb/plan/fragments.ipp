@@ -178,7 +178,8 @@ private:
     std::optional<part> scanned(node number) const {
         plan_node const& p = plan_.nodes[number];
         auto const place = places_.place_of(table_of(number).table, p.index);
-        if (place == table_places::kind::elsewhere || (p.any_of != none && p.reverse)) return {};
+        if (place == table_places::kind::elsewhere || p.access == access::candidates || (p.any_of != none && p.reverse))
+            return {};
         part result{source_set(table_of(number).source)};
         if (place == table_places::kind::everywhere) return result;
         result.driver = number;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/plan/costs.hpp>
 #include <phantomdb/plan/estimates.hpp>
+#include <phantomdb/plan/guided_scan.hpp>
 #include <phantomdb/plan/planner.hpp>
 
 namespace phantomdb::plan::detail {
@@ -42,13 +43,15 @@ protected:
         return lesser((limiting == first_row ? 1 : rows_asked(rel(limiting))) / larger(rows, 1), 1);
     }
 
-    /// Includes the BM25 scores among the keys, which cost far more than sorting by them.
+    /// Includes the BM25 scores and vector distances among the keys, which cost far more than sorting by them.
     constexpr double sort_cost(array_view<query::sort_key> keys, double rows) const {
         double cost = costs::sort(rows, rows * wanted_share(rows));
         for (query::sort_key const& key : keys) {
             expression const& e = q.expressions[key.expression];
             if (e.kind == expression_kind::call && e.function == function_id::bm25_score)
                 cost += rows * costs::scored_text;
+            if (e.kind == expression_kind::call && is_vector_distance(e.function))
+                cost += rows * costs::measured_vector;
         }
         return cost;
     }
@@ -133,7 +136,11 @@ protected:
                 cost += (assumed_rounds - 1) * cost_of(p.right);
                 break;
             case relation_kind::window: startup = cost += costs::sort(input, input) + input * costs::hashed_row; break;
-            case relation_kind::sort: startup = cost += sort_cost(q.keys(r.sort), input); break;
+            case relation_kind::sort:
+                cost += sort_cost(q.keys(r.sort), input);
+                if (candidate_scan(q, out.view(), p) != none) cost = startup + (cost - startup) * wanted_share(input);
+                startup = cost;
+                break;
             case relation_kind::limit:
                 if (r.limit != none) rows = lesser(input, rows_asked(r));
                 cost = startup + (cost - startup) * lesser(larger(rows, first_batch) / input, 1);

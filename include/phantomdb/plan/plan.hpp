@@ -60,6 +60,8 @@ enum class access : std::uint8_t {
     // Through a GIN, GiST or BM25 index. `plan_node::search` has the predicates, and `equal` their operands.
     inverted,
     nearest,  ///< The rows come in ascending order of a distance, which is the first step.
+    /// A vector index returns the rows that may be nearest, in no order. Its predicates remain filters: plan/guided_scan.hpp.
+    candidates,
 };
 
 /// Whether an `exec::index_method` runs the scan.

@@ -39,6 +39,19 @@ public:
         return false;
     }
 
+    /// Makes the scan of a vector index, after `add_order`. Returns false unless each prefix column has an equality.
+    constexpr bool add_vector_prefix(array_view<node> conjuncts) {
+        for (node const conjunct : conjuncts) {
+            if (comparison_of(q, q.expressions[conjunct]) == comparison::equal) add_conjunct(conjunct);
+        }
+        match_.choice.kind = access::candidates;
+        match_.decided.clear();
+        for (node key = 0; key < steps_[0].key; ++key) {
+            if (!holds_for_any(steps_, [key](search_step const& step) { return step.key == key; })) return false;
+        }
+        return true;
+    }
+
     constexpr index_match finish() && {
         for (search_step const& step : steps_) append_step(match_.choice.search, step);
         return std::move(match_);
@@ -127,6 +140,7 @@ private:
 constexpr bool search_has_order(query_view const& q, table_facts const& table, node ordinal, node source, access kind,
                                 array_view<node> steps, array_view<query::sort_key> keys) {
     if (keys.empty()) return true;
+    if (kind == access::candidates) return false;
     if (kind == access::nearest)
         return keys.size() == 1 && keys[0].expression == step_at(steps, 0).expression && !keys[0].descending &&
                !keys[0].nulls_first;
@@ -137,10 +151,15 @@ constexpr bool search_has_order(query_view const& q, table_facts const& table, n
 }
 
 /// Returns the scan of a search index that serves a conjunct or the order, and whose rows come in that order.
+/// Only a vector index leaves the sorting to the plan.
 constexpr std::optional<index_match> match_search(query_view const& q, table_facts const& table, std::size_t ordinal,
                                                   node source, array_view<node> conjuncts, source_set const& unbound,
                                                   bool subqueries, array_view<query::sort_key> order) {
     search_matcher matcher(q, table, ordinal, source, unbound, subqueries);
+    if (table.indexes[ordinal].is_vector) {
+        if (order.empty() || !matcher.add_order(order[0]) || !matcher.add_vector_prefix(conjuncts)) return std::nullopt;
+        return std::move(matcher).finish();
+    }
     if (order.size() == 1) matcher.add_order(order[0]);
     for (node const conjunct : conjuncts) matcher.add_conjunct(conjunct);
     index_match match = std::move(matcher).finish();

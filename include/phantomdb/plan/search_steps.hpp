@@ -55,12 +55,19 @@ constexpr bool is_listed_operator(std::string_view name, std::string_view names)
     return false;
 }
 
+constexpr bool is_vector_distance(function_id function) {
+    if (function < first_packed_function) return false;
+    function_signature const& signature = signature_of(function);
+    return signature.is_operator() && signature.result == type_id::float8 &&
+           (is_vector(signature.arguments[0]) || signature.arguments[0] == type_id::bit);
+}
+
 /// Returns the name by which operator classes know a function that has the key on its left. It is empty if there is none.
 constexpr std::string_view search_operator(function_id function, bool is_commuted) {
     if (function == function_id::bm25_score) function = function_id::bm25_operator;
     if (function == function_id::starts_with) function = function_id::starts_with_operator;
     function_signature const& signature = signature_of(function);
-    if (!is_commuted) return signature.name;
+    if (!is_commuted || is_vector_distance(function)) return signature.name;
     // These take a pattern on either side, if its type differs from the key's.
     if (signature.name == "~" || signature.name == "?" || signature.name == "@") {
         bool const is_tree = array_of(signature.arguments[1]) == array_of(type_id::ltree);

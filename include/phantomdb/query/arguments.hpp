@@ -41,6 +41,7 @@ struct given_argument {
     type_id element = type_id::unknown;  ///< of the values of a list
     bool only_list = false;              ///< a container that is no value by itself, as arrays are
     std::string_view unknown_type{};     ///< the C++ type, if no SQL type stands for it
+    std::int32_t modifier = -1;
 };
 
 template <class T>
@@ -69,6 +70,7 @@ constexpr given_argument describe_argument(bound_argument<Name, T> const*) {
         made.only_list = is_value_list<T> && !is_storable<T>;
         if constexpr (!is_storable<T> && !is_value_list<T>) made.unknown_type = phantomdb::detail::name_of_type<T>();
         if constexpr (is_storable<T>) made.type = argument_type<T>;
+        if constexpr (is_storable<T>) made.modifier = sql_type_of<T>.modifier;
         if constexpr (is_value_list<T>) made.element = argument_type<typename T::value_type>;
     }
     return made;
@@ -93,6 +95,9 @@ constexpr wording problem_of_arguments(query_view const& q, query_view const& wh
             return wording("phantomdb: argument `", name, "` is one ", type,
                            ", not a list; lists are for in and not_in");
         }
+        if (found->type == type_id::vector && wanted == type_id::vector && parameter.type.modifier > 0 &&
+            found->modifier != parameter.type.modifier)
+            return wording("phantomdb: argument `", name, "` has another number of dimensions than the query needs");
         type_id const is = parameter.list && found->element != type_id::unknown ? found->element : found->type;
         if (is != type_id::unknown && !fits_parameter(is, wanted)) {
             return wording("phantomdb: argument `", name, "` is to be ", type, " and cannot be ", facts(is).name);

@@ -19,10 +19,6 @@
 
 namespace phantomdb::query::checked {
 
-/// An `absent` from of this table stands for a missing FROM clause.
-inline constexpr record_shape no_columns{"(no columns)", {}};
-inline constexpr table_shape no_table{"", &no_columns, {}, {}, {}, {}, {}};
-
 /// The member whose C++ type a value keeps. Tables are numbered as in the schema, and derived tables follow them.
 struct origin {
     int table = none, ordinal = none;

@@ -128,6 +128,10 @@ constexpr function_signature const& signature_of(aggregate_id id) {
                                        : *packed_signature(id);
 }
 
+constexpr bool calls_model(function_id id) {
+    return id >= function_id::predict_vector && id <= function_id::predict_class;
+}
+
 /// Whether it stands for a routine of the catalog. The first argument, a constant, says for which (sql/bind/call_site.hpp).
 constexpr bool calls_routine(function_id id) {
     return (id >= function_id::call_volatile_routine && id <= function_id::call_immutable_routine) ||

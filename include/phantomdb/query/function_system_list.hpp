@@ -209,6 +209,7 @@
     X(has_function_privilege_id, "has_function_privilege", (oid, text, text), boolean, stable) \
     X(has_function_privilege_id_oid, "has_function_privilege", (oid, oid, text), boolean, stable) \
     X(gin_clean_pending_list, "gin_clean_pending_list", (regclass), int8, volatile_) \
+    PHANTOMDB_MODEL_FUNCTIONS(X) \
     X(bm25_operator, "<@>", (text, text), float8, op | stable) \
     X(bm25_score, "phantom.bm25", (text, text, oid), float8, stable) \
     X(to_bm25query, "to_bm25query", (text), text, stable) \
@@ -230,3 +231,12 @@
     X(has_parameter_privilege, "has_parameter_privilege", (text, text), boolean, stable) \
     X(has_parameter_privilege_user, "has_parameter_privilege", (text, text, text), boolean, stable) \
     X(has_parameter_privilege_id, "has_parameter_privilege", (oid, text, text), boolean, stable)
+
+/// sql/models/ answers these.
+#define PHANTOMDB_MODEL_FUNCTIONS(X) \
+    X(load_model, "phantom.load_model", (text, text), void_, volatile_) \
+    X(drop_model, "phantom.drop_model", (text), void_, volatile_) \
+    X(keep_filled, "phantom.keep_filled", (regclass, text, text), void_, volatile_ | nonstrict) \
+    X(predict_vector, "phantom.predict_vector", (text, any), vector, variadic | nonstrict | stable) \
+    X(predict_score, "phantom.predict_score", (text, any), float8, variadic | nonstrict | stable) \
+    X(predict_class, "phantom.predict_class", (text, any), int4, variadic | nonstrict | stable)

@@ -42,13 +42,18 @@ constexpr node lowering::call(std::string_view name, bool is_operator, growing_a
                            : fail("there is no function `", name, "` of ", list);
     }
     auto const& signature = signature_of(found.id);
+    std::int32_t dimensions = -1;
+    for (std::size_t i = 0; signature.arguments[0] == type_id::vector && dimensions < 0 && i < arguments.size(); ++i)
+        dimensions = at(arguments[i]).type.modifier;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
-        arguments[i] = coerce(arguments[i], {found.target(i, types[i]), -1});
+        arguments[i] = coerce(arguments[i], {found.target(i, types[i]), dimensions});
     }
     if (failed()) return 0;
-    bool nullable = !signature.is_strict() || detail::may_answer_null(name) || any_nullable(arguments);
+    bool nullable =
+        (!signature.is_strict() && !calls_model(found.id)) || detail::may_answer_null(name) || any_nullable(arguments);
     if (found.id >= first_packed_function && (name == "lower" || name == "upper")) nullable = true;
-    node made = add(expression_kind::call, {signature.result, -1}, arguments, nullable);
+    node made = add(expression_kind::call, {signature.result, signature.result == type_id::vector ? dimensions : -1},
+                    arguments, nullable);
     out_.ir.expressions[made].function = found.id;
     return made;
 }

@@ -126,6 +126,7 @@ constexpr node lowering::lower(node root, query_scope& scope) {
         case term_kind::array: return lower_array(root, scope);
         case term_kind::text_match: return lower_text_match(root, scope);
         case term_kind::bm25: return lower_bm25(root, scope);
+        case term_kind::indexed_distance: return lower_indexed_distance(root, scope);
         case term_kind::filtered:
         case term_kind::aggregate: return lower_aggregate(root, scope);
         case term_kind::window: return lower_window(root, scope);
@@ -293,6 +294,7 @@ constexpr node lowering::lower_parameter(term const& said) {
 /// `e` as a value of type `wanted`. Constants and untyped parameters take the type; all else is cast.
 constexpr node lowering::coerce(node e, sql_type wanted, bool explicitly) {
     if (failed()) return 0;
+    if (wanted.id == type_id::vector && wanted.modifier > 0) require_dimensions(e, wanted.modifier);
     expression& x = out_.ir.expressions[e];
     if (x.type.id == wanted.id && (!explicitly || wanted.modifier == -1)) return e;
     if (x.kind == expression_kind::parameter && x.type.id == type_id::unknown) {

@@ -78,6 +78,28 @@ constexpr node lowering::lower_bm25(node root, query_scope& scope) {
     return add_call(function_id::bm25_score, std::array{text, words, lower_literal(position)});
 }
 
+constexpr node lowering::lower_indexed_distance(node root, query_scope& scope) {
+    node const column = children(root)[0], stored = lower(column, scope), target = lower(root - 1, scope);
+    if (failed()) return 0;
+    node const table = stored_table_of(column, stored);
+    int const key = table == none ? -1 : out_.tables[table]->only_index(search_kind::vector, at(stored).column);
+    if (key < 0) return fail("nearest needs exactly one vector_index of ", describe(stored), ", or a metric");
+    return call(vector_operators[out_.tables[table]->keys[key].metric], true, {stored, target});
+}
+
+/// A parameter without a type or dimensions takes them.
+constexpr void lowering::require_dimensions(node value, std::int32_t dimensions) {
+    expression& e = out_.ir.expressions[value];
+    if (e.kind == expression_kind::parameter) {
+        sql_type& declared = out_.ir.parameters[e.detail].type;
+        if (declared.id == type_id::unknown || declared == sql_type{type_id::vector})
+            declared = {type_id::vector, dimensions};
+        e.type = declared;
+    }
+    if (e.type.id == type_id::vector && e.type.modifier > 0 && e.type.modifier != dimensions)
+        fail(describe(value), " has another number of dimensions than the vector that it is used with");
+}
+
 constexpr void lowering::refuse_point_keys() {
     query_view const q = out_.ir.view();
     auto const check = [&](node key) {

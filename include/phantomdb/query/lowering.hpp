@@ -198,6 +198,8 @@ private:
     constexpr node lower_array(node at, query_scope& scope);
     constexpr node lower_text_match(node at, query_scope& scope);
     constexpr node lower_bm25(node at, query_scope& scope);
+    constexpr node lower_indexed_distance(node at, query_scope& scope);
+    constexpr void require_dimensions(node value, std::int32_t dimensions);
     constexpr node lower_text(node at, query_scope& scope, std::string_view function);
     constexpr node stored_table_of(node at, node value) const;
     constexpr void refuse_point_keys();

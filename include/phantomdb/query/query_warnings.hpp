@@ -100,6 +100,7 @@ private:
             case term_kind::select: return types_[at - 1];
             case term_kind::text_match:
             case term_kind::bm25:
+            case term_kind::indexed_distance:
             case term_kind::is_null:
             case term_kind::is_not_null:
             case term_kind::exists:

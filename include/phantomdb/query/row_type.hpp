@@ -57,9 +57,10 @@ struct value_type {
     static constexpr column described = Ir.columns[Ir.sources[Source].columns.first + Column];
     // The type of `lag` is that of its value, unless its default has widened it.
     static auto choose() {
-        if constexpr (std::is_void_v<Said>) return std::type_identity<cpp_type<described.type.id>>{};
+        if constexpr (std::is_void_v<Said>)
+            return phantomdb::detail::modified_cpp_type<described.type.id, described.type.modifier>{};
         else if constexpr (sql_type_of<Said>.id != described.type.id)
-            return std::type_identity<cpp_type<described.type.id>>{};
+            return phantomdb::detail::modified_cpp_type<described.type.id, described.type.modifier>{};
         else return std::type_identity<Said>{};
     }
     using type = typename whole_row<typename decltype(choose())::type, described.nullable>::type;

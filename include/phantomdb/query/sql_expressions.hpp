@@ -169,6 +169,9 @@ protected:
             case term_kind::text_match:
                 guarded(binding::operators, [&] { write_text_match(said.text, parts, tables); });
                 break;
+            case term_kind::indexed_distance:
+                infix(binding::operators, vector_operators[index_of(terms_[parts[0]], search_kind::vector).metric]);
+                break;
             case term_kind::bm25: guarded(binding::operators, [&] { write_bm25(parts, tables); }); break;
             case term_kind::call:
                 if (said.text == "extract") {
@@ -424,7 +427,9 @@ protected:
         int const key = source == nullptr ? -1 : source->table->only_index(kind, column.ordinal);
         if (key >= 0) return source->table->keys[static_cast<std::size_t>(key)];
         throw error(errc::undefined_object,
-                    kind == search_kind::bm25
+                    kind == search_kind::vector
+                        ? "phantomdb: nearest needs a column with exactly one vector_index, or a metric"
+                    : kind == search_kind::bm25
                         ? "phantomdb: bm25 needs a column with exactly one bm25_index"
                         : "phantomdb: matches needs a column with exactly one text_index, or a configuration");
     }

@@ -55,14 +55,15 @@ enum class term_kind : std::uint8_t {
     descending,  ///< one child, for sorting
     nulls_first,
     nulls_last,
-    filtered,     ///< an aggregate, and the condition on its rows
-    frame,        ///< of a window: two bounds; `ordinal` is a `frame_unit`
-    frame_bound,  ///< `ordinal` is a `frame_bound`; the child is its offset
-    whole,        ///< all columns of `table`; `text`: alias
-    nested,       ///< the child is a query whose rows (`flag`) or only row are selected
-    array,        ///< an array whose only element is the child
-    text_match,   ///< a text and a web search; `text`: the configuration, or empty for that of the column's index
-    bm25,         ///< a column with a BM25 index, and words
+    filtered,          ///< an aggregate, and the condition on its rows
+    frame,             ///< of a window: two bounds; `ordinal` is a `frame_unit`
+    frame_bound,       ///< `ordinal` is a `frame_bound`; the child is its offset
+    whole,             ///< all columns of `table`; `text`: alias
+    nested,            ///< the child is a query whose rows (`flag`) or only row are selected
+    array,             ///< an array whose only element is the child
+    text_match,        ///< a text and a web search; `text`: the configuration, or empty for that of the column's index
+    bm25,              ///< a column with a BM25 index, and words
+    indexed_distance,  ///< a column with a vector index, and a vector
     // verbs: the first child is the query so far
     from,  ///< no child; `table`, `text`: alias. If `absent`, there is no FROM, or `text` is a diagnostic.
     join,  ///< `table`, `text`, `join`; then the conditions; `flag` for a cross join
@@ -227,7 +228,7 @@ constexpr term literal_term(T const& value, owned_text& owner) {
         made.type = {type_id::text, -1};
         made.text = std::is_constant_evaluated() ? std::string_view(value) : owner.add(value);
     } else if constexpr (physical_of(sql_type_of<plain>.id) == physical::text) {
-        made.type = {sql_type_of<plain>.id, -1};
+        made.type = {sql_type_of<plain>.id, is_vector(sql_type_of<plain>.id) ? sql_type_of<plain>.modifier : -1};
         made.text =
             std::is_constant_evaluated() ? column_type<plain>::to_datum(value, nullptr).t : owned_bytes(value, owner);
     } else {
@@ -241,6 +242,10 @@ constexpr term literal_term(T const& value, owned_text& owner) {
 }
 
 }  // namespace detail
+
+/// An `absent` from of this table stands for a missing FROM clause.
+inline constexpr record_shape no_columns{"(no columns)", {}};
+inline constexpr table_shape no_table{"", &no_columns, {}, {}, {}, {}, {}};
 
 /// Something built from columns, parameters and functions.
 template <class T>

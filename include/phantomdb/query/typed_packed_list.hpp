@@ -31,6 +31,17 @@
     PHANTOMDB_TYPED_RANGE_FUNCTIONS(X, tsrange, timestamp) \
     PHANTOMDB_TYPED_RANGE_FUNCTIONS(X, tstzrange, timestamptz) \
     X(, "<->", (point, point), float8, op) \
+    X(, "<->", (vector, vector), float8, op) \
+    X(, "<#>", (vector, vector), float8, op) \
+    X(, "<=>", (vector, vector), float8, op) \
+    X(, "<+>", (vector, vector), float8, op) \
+    X(, "=", (vector, vector), boolean, op) \
+    X(, "<>", (vector, vector), boolean, op) \
+    X(, "+", (vector, vector), vector, op) \
+    X(, "-", (vector, vector), vector, op) \
+    X(, "*", (vector, vector), vector, op) \
+    X(, "vector_norm", (vector), float8, 0) \
+    X(, "l2_normalize", (vector), vector, 0) \
     X(, "~=", (point, point), boolean, op) \
     X(, "@@", (tsvector, tsquery), boolean, op) \
     X(, "portable_to_tsvector", (text, text), tsvector, 0) \

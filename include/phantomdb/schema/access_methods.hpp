@@ -36,10 +36,11 @@ inline constexpr access_method access_methods[] = {
 /// The index methods that are not storage engines. Indexes of `brin` and `bloom` are definitions without entries.
 inline constexpr access_method index_methods[] = {{783, "gist", "gisthandler"},  {2742, "gin", "ginhandler"},
                                                   {3580, "brin", "brinhandler"}, {4000, "spgist", "spghandler"},
-                                                  {9005, "bloom", "blhandler"},  {9006, "bm25", "bm25handler"}};
+                                                  {9005, "bloom", "blhandler"},  {9006, "bm25", "bm25handler"},
+                                                  {9009, "hnsw", "hnswhandler"}, {9010, "ivfflat", "ivfflathandler"}};
 
 inline bool is_search_method(std::string_view name) {
-    return name == "gin" || name == "gist" || name == "spgist" || name == "bm25";
+    return name == "gin" || name == "gist" || name == "spgist" || name == "bm25" || name == "hnsw" || name == "ivfflat";
 }
 
 inline access_method const* find_index_method(std::string_view name) {

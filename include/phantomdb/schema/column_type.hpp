@@ -451,4 +451,14 @@ auto default_cpp_type() {
 template <type_id Id>
 using cpp_type = decltype(default_cpp_type<Id>());
 
+namespace detail {
+
+/// The same, for the types whose C++ type depends on the modifier.
+template <type_id Id, std::int32_t Modifier>
+struct modified_cpp_type {
+    using type = cpp_type<Id>;
+};
+
+}  // namespace detail
+
 }  // namespace phantomdb

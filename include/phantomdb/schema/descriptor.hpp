@@ -190,6 +190,8 @@ struct index_descriptor {
     /// A *columnar index* is a copy of its columns: table/index/columnar_method.ipp.
     bool is_columnar() const { return method == engine::columnar; }
     bool is_search() const { return !search_method.empty(); }
+    /// A *vector index* is a search index with a format of its own: table/vectors/format.hpp.
+    bool is_vector() const { return search_method == "hnsw" || search_method == "ivfflat"; }
     /// Returns the name after USING, except for a primary key.
     std::string_view method_name() const {
         if (is_definition_only()) return absent_method;

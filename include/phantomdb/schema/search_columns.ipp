@@ -2,9 +2,11 @@
 #pragma once
 
 #include <phantomdb/schema/search_columns.hpp>
+#include <phantomdb/schema/vector_column.hpp>
 #include <phantomdb/value/compare.hpp>
 #include <phantomdb/value/packed/point.hpp>
 #include <phantomdb/value/packed/range.hpp>
+#include <phantomdb/value/packed/vectors.hpp>
 #include <phantomdb/value/validity.hpp>
 
 namespace phantomdb {
@@ -38,6 +40,13 @@ detail::range_parts detail::decode_range(std::string_view stored) {
 
 bool detail::are_equal_ranges(type_id type, std::string_view a, std::string_view b) {
     return equals(type, datum{a}, datum{b});
+}
+
+void detail::assign_vector(std::span<float> into, std::string_view elements) {
+    arena unused;
+    apply_packed_modifier(elements, {type_id::vector, static_cast<std::int32_t>(into.size())}, unused, false);
+    std::string const checked = packed::make_vector(type_id::vector, packed::elements_of(type_id::vector, elements));
+    checked.copy(reinterpret_cast<char*>(into.data()), into.size_bytes());
 }
 
 datum column_type<point>::to_datum(point position, std::string* memory) {

@@ -37,6 +37,7 @@ constexpr std::string_view missing_search_type(search_kind kind, member_shape co
         case search_kind::range:
         case search_kind::no_overlap: return is_range(type) ? "" : "a range";
         case search_kind::point: return type == type_id::point ? "" : "a point";
+        case search_kind::vector: return type == type_id::vector ? "" : "a pdb::vector";
         default: return type == type_id::text && member.enum_name.empty() ? "" : "a std::string";
     }
 }
@@ -62,19 +63,26 @@ constexpr wording problem_of_search_index(table_shape const& table, key_shape co
     return problem_of_configuration(key.configuration);
 }
 
-template <search_kind Kind, fixed_string Name, auto Member, fixed_string Configuration, class Per>
+template <search_kind Kind, fixed_string Name, auto Member, fixed_string Configuration, class Per, int Metric = 0,
+          int RecallPercent = 0>
 struct search_option {
     static_assert(std::is_void_v<Per>,
                   "phantomdb: the further members of a search index are written per<&row::member>");
 };
 
-template <search_kind Kind, fixed_string Name, auto Member, fixed_string Configuration, auto... Equal>
-struct search_option<Kind, Name, Member, Configuration, per<Equal...>> {
+template <search_kind Kind, fixed_string Name, auto Member, fixed_string Configuration, int Metric, int RecallPercent,
+          auto... Equal>
+struct search_option<Kind, Name, Member, Configuration, per<Equal...>, Metric, RecallPercent> {
     static_assert(Name.size() > 0 && Name.size() < 64, "phantomdb: the name of a search index has 1 to 63 characters");
 
     using owners = detail::owners<Equal..., Member>;
     static constexpr key_shape over(array_view<std::int16_t> columns) {
-        return {.name = Name.view(), .columns = columns, .search = Kind, .configuration = Configuration.view()};
+        return {.name = Name.view(),
+                .columns = columns,
+                .search = Kind,
+                .configuration = Configuration.view(),
+                .metric = Metric,
+                .recall_percent = RecallPercent};
     }
     static constexpr key_shape shape = over(ordinals<Equal..., Member>);
     template <class Record>

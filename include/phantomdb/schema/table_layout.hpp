@@ -97,7 +97,7 @@ datum value_of_label(enum_type const& type, std::string_view label);
 datum label_of_value(enum_type const& type, datum value);
 
 /// Selects the code that writes and reads an index. All but `ordered` have an `exec::index_method`.
-enum class index_kind : std::uint8_t { ordered, paths, search, columnar };
+enum class index_kind : std::uint8_t { ordered, paths, search, columnar, vector };
 
 /// Immutable once made; read from any thread. Making one is O(columns): keep it for as long as the descriptor is current.
 struct table_layout {

@@ -31,7 +31,8 @@ table_layout::table_layout(std::shared_ptr<table_descriptor const> described) : 
     }
     for (auto const& one : table->indexes) {
         std::vector<key_path> paths = paths_of(one);
-        index_kind const kind = one.is_search()     ? index_kind::search
+        index_kind const kind = one.is_vector()     ? index_kind::vector
+                                : one.is_search()   ? index_kind::search
                                 : one.is_columnar() ? index_kind::columnar
                                 : paths.empty()     ? index_kind::ordered
                                                     : index_kind::paths;

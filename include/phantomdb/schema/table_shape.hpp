@@ -18,7 +18,12 @@ struct term;  // query/term.hpp
 }
 
 /// Which option of schema/search_options.hpp declares an index.
-enum class search_kind : std::uint8_t { none, inverted, trigram, text, bm25, range, no_overlap, point };
+enum class search_kind : std::uint8_t { none, inverted, trigram, text, bm25, range, no_overlap, point, vector };
+
+/// These have an element for each `vector_metric`.
+inline constexpr std::string_view vector_operators[] = {"<->", "<#>", "<=>", "<+>"};
+inline constexpr std::string_view vector_classes[] = {"vector_l2_ops", "vector_ip_ops", "vector_cosine_ops",
+                                                      "vector_l1_ops"};
 
 /// A key or index of a table, by ordinals of members. `name` is empty where PostgreSQL's convention names it.
 struct key_shape {
@@ -26,16 +31,18 @@ struct key_shape {
     array_view<std::int16_t> columns;
     bool unique = false;
     bool primary = false;
-    std::optional<schema::engine> method{};  ///< nothing: the program does not mind
-    std::string_view path{};                 ///< of a path index, into its one column
-    array_view<query::term> predicate{};     ///< of a partial index
-    search_kind search = search_kind::none;  ///< The searched member is the last column, after those of `per`.
-    std::string_view configuration{};        ///< It names the language of a text or BM25 index.
-    array_view<std::int16_t> included{};     ///< These are the members of INCLUDE.
+    std::optional<schema::engine> method{};       ///< nothing: the program does not mind
+    std::string_view path{};                      ///< of a path index, into its one column
+    array_view<query::term> predicate{};          ///< of a partial index
+    search_kind search = search_kind::none;       ///< The searched member is the last column, after those of `per`.
+    std::string_view configuration{};             ///< It names the language of a text or BM25 index.
+    array_view<std::int16_t> included{};          ///< These are the members of INCLUDE.
+    std::uint8_t metric = 0, recall_percent = 0;  ///< Only a vector index has these.
 
     constexpr bool is_search() const { return search != search_kind::none; }
     /// Returns the name after USING of a search index.
     constexpr std::string_view search_method() const {
+        if (search == search_kind::vector) return "hnsw";
         return search == search_kind::bm25 ? "bm25" : search >= search_kind::range ? "gist" : "gin";
     }
     constexpr bool is_partial() const { return !predicate.empty(); }

@@ -9,7 +9,8 @@
 
 namespace phantomdb::exec {
 
-struct call_context;  // functions/call_context.hpp
+struct call_context;    // functions/call_context.hpp
+struct top_k_feedback;  // table/top_k_feedback.hpp
 
 /// The predicates of a scan of a search index. Their operands are in `scan_bounds::equal`.
 struct search_request {
@@ -17,6 +18,7 @@ struct search_request {
     call_context* context = nullptr;
     bool needs_rows = true;  ///< If it is false, the scan may return rows that have only their key and nulls.
     bool rechecks = true;    ///< If it is false, the scan returns all candidates, and its reader tests the predicates.
+    top_k_feedback* feedback = nullptr;  ///< Without it, a vector index returns all rows.
 };
 
 /// Values for the bounds of an access path, in the order of the index's columns.

@@ -90,6 +90,10 @@ inline constexpr cast_rule cast_rules[] = {
     {type_id::circle, cast_context::explicit_only, {type_id::point, type_id::box}},
     {type_id::hstore, cast_context::explicit_only, {type_id::json, type_id::jsonb}},
     {type_id::citext, cast_context::implicit, {type_id::text, type_id::varchar}},
+    {type_id::vector, cast_context::implicit, {type_id::halfvec, type_id::sparsevec}},
+    {type_id::halfvec, cast_context::implicit, {type_id::sparsevec}},
+    {type_id::halfvec, cast_context::assignment, {type_id::vector}},
+    {type_id::sparsevec, cast_context::assignment, {type_id::vector, type_id::halfvec}},
 };
 
 inline constexpr auto cast_table = [] {
@@ -134,6 +138,11 @@ constexpr cast_context castable_array(type_id from, type_id to) {
                    : cast_table[static_cast<std::size_t>(element_of(from))][static_cast<std::size_t>(element_of(to))];
     }
     if (from == array_of(type_id::text) && to == type_id::hstore) return cast_context::explicit_only;
+    if (to == array_of(type_id::float4) && from == type_id::vector) return cast_context::implicit;
+    if (to == array_of(type_id::float4) && from == type_id::halfvec) return cast_context::assignment;
+    if (type_id const element = element_of(from);
+        is_vector(to) && (element == type_id::int4 || (element >= type_id::numeric && element <= type_id::float8)))
+        return cast_context::assignment;
     if (facts(to).category == 'S') return cast_context::assignment;
     return facts(from).category == 'S' ? cast_context::explicit_only : cast_context::none;
 }

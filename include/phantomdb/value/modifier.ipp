@@ -15,6 +15,9 @@ std::string name_of(sql_type type) {
                    ")";
         case type_id::bit:
         case type_id::varbit:
+        case type_id::vector:
+        case type_id::halfvec:
+        case type_id::sparsevec:
         case type_id::varchar:
         case type_id::bpchar: return name + "(" + std::to_string(type.modifier) + ")";
         case type_id::interval: {

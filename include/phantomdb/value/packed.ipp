@@ -17,6 +17,7 @@
 #include <phantomdb/value/packed/shape_forms.hpp>
 #include <phantomdb/value/packed/tsquery_forms.hpp>
 #include <phantomdb/value/packed/tsvector.hpp>
+#include <phantomdb/value/packed/vectors.hpp>
 #include <phantomdb/value/packed/xml_forms.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
 
@@ -52,6 +53,9 @@ forms const& forms_of(type_id type) {
         case type_id::box:
         case type_id::circle: return shape_forms;
         case type_id::xml: return xml_forms;
+        case type_id::vector:
+        case type_id::halfvec:
+        case type_id::sparsevec: return vector_forms(type);
         default: PHANTOMDB_ASSERT(is_range(type) || is_multirange(type)); return range_forms;
     }
 }
@@ -126,6 +130,9 @@ std::strong_ordering compare_packed(type_id type, std::string_view a, std::strin
 datum apply_packed_modifier(datum value, sql_type type, arena& memory, bool is_explicit) {
     if (type.id == type_id::bit || type.id == type_id::varbit)
         return memory.copy(packed::fit_bits(value.t, type, is_explicit));
+    if (is_vector(type.id) && std::cmp_not_equal(packed::dimensions_of(type.id, value.t), type.modifier))
+        throw error(errc::data_exception, "expected " + std::to_string(type.modifier) + " dimensions, not " +
+                                              std::to_string(packed::dimensions_of(type.id, value.t)));
     if (type.id != type_id::timetz) return value;
     auto time = packed::zoned_time::of(value.t);
     time.local = round_fraction(time.local, type.modifier);
@@ -134,6 +141,8 @@ datum apply_packed_modifier(datum value, sql_type type, arena& memory, bool is_e
 
 datum cast_packed(datum value, type_id from, sql_type to, arena& memory, format_settings const& settings) {
     if (from == type_id::money || to.id == type_id::money) refuse_localized(settings, localized_text::money);
+    if (is_vector(from) || is_vector(to.id))
+        return memory.copy(packed::cast_vector(value.t, from, to.id, memory, settings));
     if (is_geometric(from) && from != to.id) return memory.copy(packed::cast_shape(value.t, from, to.id));
     switch (to.id) {
         case type_id::cidr: return memory.copy(packed::ip_address::of(value.t).network().bytes());

@@ -91,9 +91,12 @@ enum class type_id : std::uint8_t {
     circle,
     regdictionary,  ///< It is an object reference, and not packed.
     xml,
+    vector,
+    halfvec,
+    sparsevec,
 };
 /// Types with a name of their own; each may have an array, see `array_of`.
-inline constexpr int type_count = static_cast<int>(type_id::xml) + 1;
+inline constexpr int type_count = static_cast<int>(type_id::sparsevec) + 1;
 
 /// The array of a type has the type's number and this bit. Between the two lie pseudo-types (query/function.hpp).
 inline constexpr unsigned array_bit = 0x80;
@@ -211,6 +214,9 @@ inline constexpr type_facts type_table[type_count] = {
     {"circle", "circle", 718, 719, 24, 'G', physical::text, 0},
     {"regdictionary", "regdictionary", 3769, 3770, 4, 'N', physical::integer, 4},
     {"xml", "xml", 142, 143, -1, 'U', physical::text, 0},
+    {"vector", "vector", 16364, 16365, -1, 'U', physical::text, 0},
+    {"halfvec", "halfvec", 16366, 16367, -1, 'U', physical::text, 0},
+    {"sparsevec", "sparsevec", 16368, 16369, -1, 'U', physical::text, 0},
 };
 
 namespace detail {
@@ -303,8 +309,11 @@ constexpr std::uint32_t oid_of(sql_type type) {
 }
 /// Whether all that is done with values of the type is behind packed.hpp.
 constexpr bool is_packed(type_id id) {
-    return (id >= type_id::int4range && id <= type_id::circle) || id == type_id::xml;
+    return (id >= type_id::int4range && id <= type_id::circle) || (id >= type_id::xml && id <= type_id::sparsevec);
 }
+/// The modifier of these types is their number of dimensions.
+constexpr bool is_vector(type_id id) { return id >= type_id::vector && id <= type_id::sparsevec; }
+constexpr std::int32_t max_dimensions(type_id id) { return id == type_id::sparsevec ? 1'000'000'000 : 16'000; }
 constexpr bool is_geometric(type_id id) { return id == type_id::point || id == type_id::box || id == type_id::circle; }
 /// Whether the type cannot be a key, or a column of a set operation that compares rows.
 constexpr bool lacks_btree_order(type_id id) { return id == type_id::json || id == type_id::xml || is_geometric(id); }
@@ -327,7 +336,8 @@ constexpr type_id multirange_of(type_id range) {
 }
 /// Types that PostgreSQL has in extensions. A user's type of the same name hides them.
 constexpr bool is_extension_type(type_id id) {
-    return id == type_id::hstore || id == type_id::citext || (id >= type_id::ltree && id <= type_id::ltxtquery);
+    return id == type_id::hstore || id == type_id::citext || (id >= type_id::ltree && id <= type_id::ltxtquery) ||
+           is_vector(id);
 }
 constexpr bool is_integer(type_id id) { return id == type_id::int2 || id == type_id::int4 || id == type_id::int8; }
 /// regclass, regtype and their kin.

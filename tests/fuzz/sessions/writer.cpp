@@ -166,6 +166,9 @@ std::string statement_writer::constant(type_id type) {
         case type_id::money: return quoted({"0", "-0.01", "92233720368547758.07", "-92233720368547758.08"});
         case type_id::pg_lsn: return quoted({"0/0", "FFFFFFFF/FFFFFFFF"});
         case type_id::ltree: return quoted({"", "a", "a.b_c.é"});
+        case type_id::vector:
+        case type_id::halfvec: return quoted({"[0]", "[1,-2,3]", "[65504,1e-45,-0]"});
+        case type_id::sparsevec: return quoted({"{}/1", "{1:3e38,3:-1}/3", "{1000000000:1}/1000000000"});
         case type_id::lquery: return quoted({"*", "!a|b%@*{,2}.*{65535}"});
         case type_id::ltxtquery: return quoted({"a", "!(a | b%) & É@*"});
         case type_id::hstore: return quoted({"", "a=>1, b=>NULL", "é=>\"\""});

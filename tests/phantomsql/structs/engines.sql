@@ -13,3 +13,7 @@ create index by_time on events using hybrid (at);
 create index by_kind on events using btree (kind);
 create index by_kind_again on events using lsm (kind);
 insert into events values (2, 1, 1), (1, 2, 2);
+create extension vector;
+create table embedded (id int primary key, tenant int, meaning vector(3));
+create index on embedded using hnsw (tenant, meaning vector_cosine_ops);
+insert into embedded values (1, 2, '[1,0.5,-3]');

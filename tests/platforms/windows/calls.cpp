@@ -67,6 +67,8 @@ SAME_CALL(map_view, MapViewOfFile);
 SAME_CALL(unmap_view, UnmapViewOfFile);
 SAME_CALL(this_process, GetCurrentProcess);
 SAME_CALL(program_path, GetModuleFileNameW);
+SAME_CALL(load_library, LoadLibraryExW);
+SAME_CALL(find_function, GetProcAddress);
 SAME_CALL(describe_memory, GlobalMemoryStatusEx);
 SAME_CALL(describe_process_memory, GetProcessMemoryInfo);
 SAME_CALL(sleep, Sleep);

@@ -109,6 +109,8 @@ void precise_time(std::uint64_t* tenths_of_microseconds_since_1601) __asm__("Get
 dword process_id() __asm__("GetCurrentProcessId");
 handle this_process() __asm__("GetCurrentProcess");
 dword program_path(handle library, wchar_t* into, dword room) __asm__("GetModuleFileNameW");
+handle load_library(wchar_t const* name, handle reserved, dword flags) __asm__("LoadLibraryExW");
+void* find_function(handle library, char const* name) __asm__("GetProcAddress");
 int describe_memory(memory_status*) __asm__("GlobalMemoryStatusEx");
 int describe_process_memory(handle, process_memory*, dword struct_bytes) __asm__("K32GetProcessMemoryInfo");
 void sleep(dword milliseconds) __asm__("Sleep");

@@ -10,6 +10,17 @@
 
 namespace phantomdb::exec {
 
+namespace {
+
+bool runs_model(query::query_view const& q, node number) {
+    query::expression const& e = q.expressions[number];
+    if (e.kind == query::expression_kind::call && e.function == function_id::call_immutable_routine && e.flag)
+        return true;
+    return std::ranges::any_of(q.list(e.arguments), [&](node argument) { return runs_model(q, argument); });
+}
+
+}  // namespace
+
 claimed_table plan_compiler::claimed_by(query::relation const& r, output_layout const& in) const {
     constexpr mvcc::lock_mode modes[] = {mvcc::lock_mode::key_share, mvcc::lock_mode::share,
                                          mvcc::lock_mode::no_key_update, mvcc::lock_mode::update};
@@ -90,7 +101,9 @@ compiled plan_compiler::changing(node number) {
         rules.types = columns.types;
         auto generated = q_.list(r.generated);
         for (std::size_t i = 0; i + 1 < generated.size(); i += 2) {
-            rules.generated.emplace_back(static_cast<std::size_t>(generated[i]), expression(generated[i + 1], columns));
+            rules.generated.push_back({static_cast<std::size_t>(generated[i]), expression(generated[i + 1], columns)});
+            if (runs_model(q_, generated[i + 1]))
+                rules.generated.back().inputs = positions_read({&generated[i + 1], 1}, columns);
         }
         std::size_t const constraints = tables_[static_cast<std::size_t>(r.table)].layout->table->checks.size();
         std::span<node const> const checks = q_.list(r.checks);

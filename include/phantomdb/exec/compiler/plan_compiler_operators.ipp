@@ -12,6 +12,7 @@
 #include <phantomdb/exec/vector/checked_regex.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/common.hpp>
+#include <phantomdb/exec/vector/operators/distance_reporter.hpp>
 #include <phantomdb/exec/vector/operators/presorted.hpp>
 #include <phantomdb/exec/vector/operators/set_operation.hpp>
 #include <phantomdb/exec/vector/operators/sources.hpp>
@@ -21,6 +22,7 @@
 #include <phantomdb/exec/vector/scan/columnar_scan.hpp>
 #include <phantomdb/exec/vector/scan/scan_filter.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/plan/guided_scan.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/side_effects.hpp>
 
@@ -202,6 +204,7 @@ compiled plan_compiler::scan(node number) {
     } else {
         using operation = table_scan<table_reader, dynamic_bounds, stored_chunks>;
         dynamic_bounds bounds = scan_bounds_of(p);
+        if (p.access == plan::access::candidates) bounds.search.feedback = std::exchange(feedback_[number], nullptr);
         bool const drives = is_in_pipeline(number);
         if (binding.produce) {
             made.run = detail::erased<keyed_system_scan>(number, lookup_of_system_table(p, {}, layout),
@@ -247,6 +250,30 @@ compiled plan_compiler::input_of(node number) {
         return in_parallel(*parallel);
     plan::fragment const* const fragment = fragment_at(number);
     return fragment != nullptr ? gathered(*fragment) : compile(plan_.nodes[static_cast<std::size_t>(number)].left);
+}
+
+compiled plan_compiler::guided_input(plan::plan_node const& sort, node scan) {
+    auto feedback = std::make_unique<top_k_feedback>();
+    feedback_[scan] = feedback.get();
+    compiled child = compile(sort.left, {.limited = true, .repeated = above_.repeated, .reruns = above_.reruns});
+    any_expression distance = expression(q_.keys(q_.relations[sort.relation].sort)[0].expression, child.layout);
+    chunk_flow::row_bound bound{{expression(sort.bound, {}), false},
+                                {sort.bound_offset == none ? nullptr : expression(sort.bound_offset, {}), true}};
+    plan::plan_node const& p = plan_.nodes[scan];
+    table_binding const& table = tables_[q_.relations[p.relation].table];
+    std::optional<stored_row_filter> early;
+    if (std::uint64_t const columns = plan::early_filter_columns(q_, plan_, p);
+        columns != 0 && !table.partitions && !needs_pacing(plan_.list(p.filter))) {
+        output_layout const all = scanned_columns(p);
+        output_layout tested;
+        for (std::size_t const i : positions_read(plan_.list(p.filter), all))
+            tested.add(all.columns[i].first, all.columns[i].second, all.types[i]);
+        early.emplace(stored_row_filter{*table.layout, scanned_chunks(p, tested),
+                                        condition(plan_.list(p.filter), tested), columns});
+    }
+    return {detail::erased<distance_reporter>(none, std::move(child.run), std::move(distance), std::move(bound),
+                                              std::move(feedback), std::move(early)),
+            child.layout};
 }
 
 /// These keys are only tested for equality, so their directions do not matter.
@@ -322,13 +349,14 @@ compiled plan_compiler::simple(node number) {
             return {detail::erased<operation>(number, std::move(child.run), std::move(columns)), std::move(layout)};
         }
         case operator_kind::sort: {
-            compiled child = input_of(number);
-            if (needs_pacing(r)) pace(child);
             // The LIMIT above computes its counts as well, so the sort can use only those that give the same value twice.
             auto const varies = [&](node e) { return e != none && plan::calls_volatile_function(q_, e); };
+            bool const is_bounded = !varies(p.bound) && !varies(p.bound_offset);
+            node const guided = is_bounded ? plan::guided_scan(q_, plan_, p) : none;
+            compiled child = guided != none ? guided_input(p, guided) : input_of(number);
+            if (needs_pacing(r)) pace(child);
             chunk_flow::row_bound bound;
-            if (!varies(p.bound) && !varies(p.bound_offset))
-                bound = {{optional(p.bound), false}, {optional(p.bound_offset), true}};
+            if (is_bounded) bound = {{optional(p.bound), false}, {optional(p.bound_offset), true}};
             // The first rows of several shards need not come in order.
             if (p.left_keys.count == 0 || fragment_at(number) != nullptr)
                 return sorted(std::move(child), q_.keys(r.sort), std::move(bound), number);

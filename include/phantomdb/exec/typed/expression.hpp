@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/exec/typed/bm25_scorer.hpp>
+#include <phantomdb/exec/typed/model_call.hpp>
 #include <phantomdb/exec/typed/row_flow.hpp>
 #include <phantomdb/exec/typed/subquery_cache.hpp>
 #include <phantomdb/exec/typed/value.hpp>
@@ -297,6 +298,14 @@ auto evaluate(Context& context, Row const& row) {
         return std::get<static_cast<std::size_t>(e.detail)>(context.arguments);
     } else if constexpr (is_bm25(e)) {
         return detail::bm25_distance<Scope, E>(context, row);
+    } else if constexpr (e.kind == expression_kind::call && calls_model(e.function)) {
+        return detail::with_arguments<Scope, E>([&]<node... A>() {
+            nullable_datum const cells[] = {to_nullable_datum(evaluate<Scope, A>(context, row))...};
+            kernel_input const types[] = {{.type = detail::expression_at<Scope, A>.type}...};
+            constexpr sql_type result = detail::expression_at<Scope, E>.type;
+            return from_nullable_datum<physical_type<result.id>>(
+                call_model(context.view, context.call, {cells, types, sizeof...(A)}, result));
+        });
     } else if constexpr (e.kind == expression_kind::call) {
         return detail::with_arguments<Scope, E>([&]<node... A>() {
             return detail::call_function<Scope, E>(context.call, evaluate<Scope, A>(context, row)...);

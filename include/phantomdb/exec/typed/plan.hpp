@@ -30,6 +30,7 @@
 #include <phantomdb/exec/typed/subquery.hpp>
 #include <phantomdb/exec/typed/window.hpp>
 #include <phantomdb/plan/expression_facts.hpp>
+#include <phantomdb/plan/guided_scan.hpp>
 
 #include <type_traits>
 #include <utility>
@@ -241,8 +242,15 @@ auto make_operator(Context& context) {
     } else if constexpr (p.kind == operator_kind::sort) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         using child = operator_of<Scope, p.left, Context>;
-        return sort<child, typed_order<Scope, r.sort>, typed_bound<Scope, p.bound, p.bound_offset>>{
-            make_operator<Scope, p.left>(context), {}, {}};
+        using bound = typed_bound<Scope, p.bound, p.bound_offset>;
+        constexpr node scan = plan::guided_scan(Scope::query.view(), Scope::plan.view(), p);
+        if constexpr (scan == none) {
+            return sort<child, typed_order<Scope, r.sort>, bound>{make_operator<Scope, p.left>(context), {}, {}};
+        } else {
+            using reporter =
+                typed_distance_reporter<Scope, scan, Scope::query.view().keys(r.sort)[0].expression, child, bound>;
+            return sort<reporter, typed_order<Scope, r.sort>, bound>{{make_operator<Scope, p.left>(context)}, {}, {}};
+        }
     } else if constexpr (p.kind == operator_kind::limit) {
         constexpr auto const& r = relation_at<Scope, p.relation>;
         using child = operator_of<Scope, p.left, Context>;

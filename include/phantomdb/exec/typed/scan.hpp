@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/exec/operators/aggregate.hpp>
+#include <phantomdb/exec/typed/distance_reporter.hpp>
 #include <phantomdb/exec/typed/rows.hpp>
 #include <phantomdb/exec/typed/stored_reader.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
@@ -48,6 +49,7 @@ struct typed_bounds {
         }
         if constexpr (plan::is_search(p.access)) {
             search = {Scope::plan.view().list(p.search), &context.call};
+            if constexpr (p.access == plan::access::candidates) search.feedback = &feedback_of<N>(*context.subqueries);
             made.search = &search;
         }
         if constexpr (p.lower.expression != none) {

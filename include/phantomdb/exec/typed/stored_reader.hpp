@@ -58,4 +58,7 @@ private:
     std::unique_ptr<table_reader> reader_;  // made when more than one row can come
 };
 
+/// Returns whether a program reads the rows of this table just as they are stored.
+bool has_stored_order(schema::table_layout const& layout);
+
 }  // namespace phantomdb::exec

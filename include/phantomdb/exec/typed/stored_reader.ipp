@@ -69,6 +69,8 @@ stored_reader::stored_reader(schema::table_layout const& layout, plan::access ac
 stored_reader::stored_reader(stored_reader&&) noexcept = default;
 stored_reader::~stored_reader() = default;
 
+bool has_stored_order(schema::table_layout const& layout) { return layout.order.columns.empty(); }
+
 flow_signal stored_reader::read(statement_view const& view, scan_bounds const& bounds, row_sink sink) {
     if (layout_->order.columns.empty()) [[likely]]
         return read_stored(view, bounds, sink);
@@ -92,7 +94,8 @@ flow_signal stored_reader::read(statement_view const& view, scan_bounds const& b
         for (std::size_t i = 0; i < equal.size(); ++i) enums[i] = enum_of_key(i);
     } else {
         steps = with_enum_tests(bounds.search->steps, enum_of_key, enums);
-        request = {steps, bounds.search->context};
+        request = *bounds.search;
+        request.steps = steps;
         stored_bounds.search = &request;
     }
     for (std::size_t i = 0; i < equal.size(); ++i) {

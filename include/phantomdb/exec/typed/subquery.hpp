@@ -25,7 +25,10 @@ template <class Scope, node N, class Context>
 using operator_of = decltype(make_operator<Scope, N>(std::declval<Context&>()));
 
 template <class Scope>
-inline constexpr bool has_cache = needs_subquery_cache(Scope::query.view());
+inline constexpr bool has_cache =
+    needs_subquery_cache(Scope::query.view()) || holds_for_any(Scope::plan.view().nodes, [](plan::plan_node const& p) {
+        return p.access == plan::access::candidates;
+    });
 
 /// Runs the subplan of `Relation` with its own memory and cache. `outer` has the rows of the queries around it.
 template <class Scope, node Relation, class Context, class Outer, class Sink>

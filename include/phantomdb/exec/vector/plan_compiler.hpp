@@ -135,6 +135,8 @@ private:
     compiled scan(node number);
     compiled simple(node number);
     compiled input_of(node number);  ///< of an operator that may be the root of a fragment
+    /// Returns the input of a sort that guides the scan of a vector index.
+    compiled guided_input(plan::plan_node const& sort, node scan);
     compiled aggregated(node number);
     compiled changing(node number);
     claimed_table claimed_by(query::relation const& change, output_layout const& in) const;
@@ -233,7 +235,8 @@ private:
     std::vector<std::set<node>> needed_;                  // columns used anywhere, by source
     std::map<std::pair<node, node>, std::size_t> slots_;  // outer columns
     std::map<node, std::shared_ptr<any_operator>> common_tables_;
-    std::vector<known> constants_, nulls_;  // by expression
+    std::map<node, top_k_feedback*> feedback_;  // by the scans of vector indexes
+    std::vector<known> constants_, nulls_;      // by expression
     operator_layouts* noted_ = nullptr;
     array_view<plan::fragment> fragments_;
     fragment_operators* inside_ = nullptr;  // the fragment that is being compiled

@@ -47,7 +47,7 @@ registry const& registered() {
                          add_sizes, add_encodings})
             add(*all);
         all->adds_extensions = true;
-        for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent, add_ltree}) add(*all);
+        for (auto add : {add_hstore, add_citext, add_trigrams, add_unaccent, add_ltree, add_vectors}) add(*all);
         PHANTOMDB_ASSERT(first_function + all->functions.size() < first_aggregate);  // object ids are made of both
         number_typed_functions(*all);
         return all.release();

@@ -103,6 +103,8 @@ public:
         add<Flags>(names, {left, right}, result, body);
         add<Flags>(mirrored, {right, left}, result, swapped<Body>{});
     }
+    /// Makes computed names as lasting as literals.
+    std::string_view keep_names(std::string names) { return alias_names_.emplace_back(std::move(names)); }
     /// Gives a listed operator the name of a function.
     void add_alias(std::string name, function_id listed);
     void add_set(std::string_view names, types arguments, type_id result, exec::row_function rows, unsigned flags = 0) {
@@ -173,5 +175,7 @@ void add_text_inspection(registry& all);
 void add_unaccent(registry& all);
 // In functions/documents/functions.ipp.
 void add_documents(registry& all);
+// In functions/vectors/functions.ipp.
+void add_vectors(registry& all);
 
 }  // namespace phantomdb::packed

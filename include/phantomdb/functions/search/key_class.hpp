@@ -76,7 +76,7 @@ enum class key_storage : std::uint8_t {
 
 /// Classes are constants, and their functions are thread-safe. No function sees a NULL value.
 struct key_class {
-    std::string_view method;  ///< `gin`, `gist` or `spgist`
+    std::string_view method;  ///< `gin`, `gist`, `spgist`, `hnsw` or `ivfflat`
     std::string_view name;
     std::string_view extension;  ///< It is empty for the classes that PostgreSQL has built in.
     bool is_default;

@@ -3,6 +3,7 @@
 
 #include <phantomdb/functions/search/class_functions.hpp>
 #include <phantomdb/functions/search/lexeme_keys.hpp>
+#include <phantomdb/functions/search/sparse_keys.hpp>
 #include <phantomdb/value/compare.hpp>
 
 namespace phantomdb::search {
@@ -63,6 +64,22 @@ constexpr key_class scalar_class(std::string_view name, bool (*accepts)(type_id)
     return scalar_family.as_default(is_gist ? "gist" : "gin", name, accepts, is_gist ? "btree_gist" : "btree_gin");
 }
 
+/// It serves one distance. The trees of table/vectors/ need no keys.
+template <type_id Type>
+constexpr key_class vector_class(std::string_view method, std::string_view name, std::string_view distance) {
+    constexpr bool is_sparse = Type == type_id::sparsevec;
+    bool const is_default = method == "ivfflat" && name == "vector_l2_ops";
+    return {method,
+            name,
+            "vector",
+            is_default,
+            is_sparse ? key_storage::postings : key_storage::entries,
+            distance,
+            is_type<Type>,
+            is_sparse ? sparse_keys : nullptr,
+            nullptr};
+}
+
 /// If several default classes of a method accept a type, the first is used.
 constexpr key_class key_class_table[] = {
     array_family.as_default("gin", "array_ops", is_comparable_array),
@@ -92,6 +109,28 @@ constexpr key_class key_class_table[] = {
     shape_family.as_default("spgist", "box_ops", is_type<type_id::box>),
     shape_family.as_default("gist", "circle_ops", is_type<type_id::circle>),
     text_family.as_default("spgist", "text_ops", is_text_column),
+
+    vector_class<type_id::vector>("hnsw", "vector_l2_ops", "<->"),
+    vector_class<type_id::vector>("hnsw", "vector_ip_ops", "<#>"),
+    vector_class<type_id::vector>("hnsw", "vector_cosine_ops", "<=>"),
+    vector_class<type_id::vector>("hnsw", "vector_l1_ops", "<+>"),
+    vector_class<type_id::halfvec>("hnsw", "halfvec_l2_ops", "<->"),
+    vector_class<type_id::halfvec>("hnsw", "halfvec_ip_ops", "<#>"),
+    vector_class<type_id::halfvec>("hnsw", "halfvec_cosine_ops", "<=>"),
+    vector_class<type_id::halfvec>("hnsw", "halfvec_l1_ops", "<+>"),
+    vector_class<type_id::sparsevec>("hnsw", "sparsevec_l2_ops", "<->"),
+    vector_class<type_id::sparsevec>("hnsw", "sparsevec_ip_ops", "<#>"),
+    vector_class<type_id::sparsevec>("hnsw", "sparsevec_cosine_ops", "<=>"),
+    vector_class<type_id::sparsevec>("hnsw", "sparsevec_l1_ops", "<+>"),
+    vector_class<type_id::bit>("hnsw", "bit_hamming_ops", "<~>"),
+    vector_class<type_id::bit>("hnsw", "bit_jaccard_ops", "<%>"),
+    vector_class<type_id::vector>("ivfflat", "vector_l2_ops", "<->"),
+    vector_class<type_id::vector>("ivfflat", "vector_ip_ops", "<#>"),
+    vector_class<type_id::vector>("ivfflat", "vector_cosine_ops", "<=>"),
+    vector_class<type_id::halfvec>("ivfflat", "halfvec_l2_ops", "<->"),
+    vector_class<type_id::halfvec>("ivfflat", "halfvec_ip_ops", "<#>"),
+    vector_class<type_id::halfvec>("ivfflat", "halfvec_cosine_ops", "<=>"),
+    vector_class<type_id::bit>("ivfflat", "bit_hamming_ops", "<~>"),
 
     scalar_class("bool_ops", is_type<type_id::boolean>),
     scalar_class("int2_ops", is_type<type_id::int2>),
@@ -160,7 +199,10 @@ key_class const* find_key_class(std::string_view method, std::string_view name, 
         if (entry.method == method && (name.empty() ? entry.is_default : entry.name == name) && entry.accepts(type))
             return &entry;
     }
-    return nullptr;
+    // The prefix columns of a vector index have the scalar classes of GIN.
+    bool const may_be_prefix = name.empty() && (method == "hnsw" || method == "ivfflat") && type != type_id::bit;
+    key_class const* const other = may_be_prefix ? find_key_class("gin", name, type) : nullptr;
+    return other != nullptr && other->storage == key_storage::scalar ? other : nullptr;
 }
 
 }  // namespace phantomdb::search

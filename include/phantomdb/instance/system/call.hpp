@@ -64,6 +64,8 @@ protected:
                                                           function_id::reset_statement,
                                                           function_id::phantomdb_backup_since,
                                                           function_id::start_cluster,
+                                                          function_id::load_model,
+                                                          function_id::drop_model,
                                                           function_id::set_goal,
                                                           function_id::drain_node,
                                                           function_id::undrain_node,

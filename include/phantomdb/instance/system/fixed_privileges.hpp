@@ -47,6 +47,8 @@ private:
         constexpr object objects[] = {{"language", "internal", 12},
                                       {"language", "c", 13},
                                       {"language", "sql", 14},
+                                      {"language", "onnx", 9011},
+                                      {"language", "trees", 9012},
                                       {"language", "plpgsql", 13563},
                                       {"tablespace", "pg_default", 1663},
                                       {"tablespace", "pg_global", 1664}};

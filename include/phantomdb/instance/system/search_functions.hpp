@@ -31,7 +31,7 @@ private:
         for (auto const& [table_id, table] : catalog_.tables()) {
             auto const index = std::ranges::find(table->indexes, id, &schema::index_descriptor::id);
             if (index == table->indexes.end()) continue;
-            if (index->method_name() != "gin" && index->method_name() != "bm25")
+            if (index->method_name() != "gin" && index->method_name() != "bm25" && !index->is_vector())
                 throw error(errc::wrong_object_type, "\"" + index->name + "\" is not a GIN index");
             if (!caller_.is_superuser() && !owns(catalog_, caller_.role(), guarded_object_of(catalog_, *table)))
                 throw error(errc::insufficient_privilege, "must be owner of index " + index->name);

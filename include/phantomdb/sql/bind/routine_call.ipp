@@ -1,6 +1,8 @@
 /// @file Implements calls of the functions and procedures of the catalog.
 #pragma once
 
+#include <phantomdb/catalog/extension_types.hpp>
+#include <phantomdb/catalog/model_tables.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/yielding_types.hpp>
@@ -81,6 +83,10 @@ std::optional<pl::overload> choose_overload(name_space const& space, ast call, p
         }
         if (match) overloads.push_back(*std::move(match));
     }
+    // Without pgvector, a user's `hamming_distance` wins even if it fits less well.
+    if (built_in_yields && overloads.size() > 1 && extension_with(name) == "vector" &&
+        !extension_of_type(space, type_id::vector))
+        overloads.erase(overloads.begin());
     prefer_exact_domains(overloads, given.types, domain_of_argument);
     pl::keep_best_overloads(overloads, given.types);
     if (built_in_yields && overloads.size() > 1 && !overloads[0].routine) {
@@ -311,7 +317,9 @@ node binding::overload_call(pl::overload& match, ast e, std::vector<node> const&
     bool const is_from_item = is_in_from || (scope_ && scope_->where == clause::from_function);  // as in ROWS FROM
     bool const is_row_by_row = entry.returns_set && !is_from_item && entry.language == "sql";
     if (is_row_by_row) site += pl::call_site::row_by_row_mark;
-    called.flag = is_row_by_row && entry.changes == 'v';
+    // The flag of a scalar call marks a model.
+    called.flag = called.function == function_id::routine_rows ? is_row_by_row && entry.changes == 'v'
+                                                               : is_model_language(entry.language);
     inputs[0] = add_text_literal({type_id::text}, site + (wants_whole_rows ? "*" : ""), -1);
     called.arguments = q_.add_list(inputs);
     made_.calls.push_back(noted);

@@ -28,6 +28,15 @@ std::int32_t length_modifier(std::string_view shown, std::vector<std::int64_t> c
     return static_cast<std::int32_t>(given[0]);
 }
 
+std::int32_t dimension_modifier(type_id type, std::vector<std::int64_t> const& given, int position) {
+    if (given.size() != 1) throw error(errc::invalid_parameter_value, "invalid type modifier").at(position);
+    if (given[0] >= 1 && given[0] <= max_dimensions(type)) return static_cast<std::int32_t>(given[0]);
+    std::string const limit =
+        given[0] < 1 ? " must be at least 1" : " cannot exceed " + std::to_string(max_dimensions(type));
+    throw error(errc::invalid_parameter_value, "dimensions for type " + std::string(facts(type).name) + limit)
+        .at(position);
+}
+
 void warn(name_space const* names, std::string const& message) {
     if (names != nullptr && names->warn != nullptr) (*names->warn)(message);
 }
@@ -135,6 +144,9 @@ sql_type read_type(ast type_name, std::string_view text, int position, name_spac
         case type_id::bpchar: made.modifier = length_modifier("char", given, position); break;
         case type_id::bit:
         case type_id::varbit: made.modifier = length_modifier(facts(made.id).pg_name, given, position); break;
+        case type_id::vector:
+        case type_id::halfvec:
+        case type_id::sparsevec: made.modifier = dimension_modifier(made.id, given, position); break;
         case type_id::timetz:
             made.modifier = fraction_modifier(given, "TIME", " WITH TIME ZONE", position, others);
             break;

@@ -1,6 +1,7 @@
 /// @file Implements CREATE FUNCTION and CREATE PROCEDURE.
 #pragma once
 
+#include <phantomdb/catalog/model_tables.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/value_functions.hpp>
@@ -9,6 +10,7 @@
 #include <phantomdb/schema/object_uses.hpp>
 #include <phantomdb/sql/define/routine.hpp>
 #include <phantomdb/sql/define/stored_meaning.hpp>
+#include <phantomdb/sql/models/functions.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/extra_checks.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
@@ -140,9 +142,10 @@ void set_routine_body(session_context& session, schema::routine_descriptor& entr
     if (entry.language.empty() && !node.has("sql_body")) refuse_routine("no language specified");
     if (entry.language.empty()) entry.language = "sql";
     if (entry.language == "c") throw error(errc::feature_not_supported, "language \"c\" is not supported");
-    if (entry.language == "internal" && !session.is_superuser())
-        throw error(errc::insufficient_privilege, "permission denied for language internal");
-    if (entry.language != "sql" && entry.language != "plpgsql" && entry.language != "internal")
+    bool const is_untrusted = entry.language == "internal" || is_model_language(entry.language);
+    if (is_untrusted && !session.is_superuser())
+        throw error(errc::insufficient_privilege, "permission denied for language " + entry.language);
+    if (entry.language != "sql" && entry.language != "plpgsql" && !is_untrusted)
         throw error(errc::undefined_object, "language \"" + entry.language + "\" does not exist");
     if (is_quoted == node.has("sql_body"))
         refuse_routine(is_quoted ? "duplicate function body specified" : "no function body specified");
@@ -317,6 +320,11 @@ std::string create_routine(session_context& session, prepared_statement const& p
     if (std::ranges::count_if(entry.parameters, &schema::routine_parameter::is_input) > std::ptrdiff_t{inputs_max})
         throw error(sqlstate{"54023"}, "functions cannot have more than 100 arguments");
     set_routine_result(session, entry, node["returnType"], text);
+    if (is_model_language(entry.language)) {
+        sql_type const written =
+            node["returnType"] ? pl::declared_type_of(node["returnType"], text, session.names()).type : sql_type();
+        check_model_routine(session.core(), entry, written);
+    }
 
     store_routine(session, entry, node.flag("replace"));
     check_routine_body(session, session.edit().now().get<schema::routine_descriptor>(entry.id));

@@ -179,8 +179,8 @@ std::string shown_definition(session_context const& session, function_id which,
     function_signature const& called = signature_of(which);
     auto const id_at = [&](std::size_t i) { return static_cast<schema::object_id>(arguments[i].value.i); };
     if (which == function_id::format_type) {
-        std::string const element = stored.substr(0, stored.find('['));
-        bool const is_of_one = id_at(0) < schema::first_user_id && find_built_in_extension(element);
+        std::string const element = stored.substr(0, stored.find_first_of("(["));
+        bool const is_of_one = id_at(0) < schema::first_user_id && find_extension_type(element);
         return is_of_one ? extension_prefix(session.names(), element) + stored : stored;
     }
     std::size_t const last = called.argument_count - 1u;

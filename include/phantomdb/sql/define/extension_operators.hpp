@@ -23,6 +23,7 @@ inline std::string overload_prefix(name_space const& names, function_signature c
     for (std::size_t i = 0; i < called.argument_count; ++i) {
         if (is_extension_type(called.arguments[i])) return extension_type_prefix(names, called.arguments[i]);
     }
+    if (called.name == "<~>" || called.name == "<%>") return extension_prefix(names, "vector");
     bool const is_similarity =
         called.is_operator() && called.arguments[0] == type_id::text &&
         (called.name.find('%') != called.name.npos || called.name.find("<->") != called.name.npos);
@@ -44,7 +45,9 @@ inline std::string grouping_of_operators(std::string const& statement) {
 inline std::string with_operator_schemas(bind_context const& context, std::string const& before,
                                          std::string const& text, std::string const& behind) {
     auto const is_hidden = [&](std::string_view member) { return !extension_prefix(context.names, member).empty(); };
-    if (!is_hidden("citext") && !is_hidden("hstore") && !is_hidden("ltree") && !is_hidden("similarity")) return text;
+    if (!is_hidden("citext") && !is_hidden("hstore") && !is_hidden("ltree") && !is_hidden("similarity") &&
+        !is_hidden("vector"))
+        return text;
     std::string const whole = before + text + behind, outline = grouping_of_operators(whole);
     parsed_script const script = parse(whole);
     bound_statement const bound = sql::bind(script.statements().front().node, script.text(), context);

@@ -77,6 +77,7 @@ public:
                              [](query::query_view const& q, schema::expression_code const& code) {
                                  return !converts_names(code) && std::ranges::none_of(q.expressions, calls_the_session);
                              });
+        if (index_.is_vector()) check_vector_index(table_, index_);
         index_.stemmer_version = stemmer_version_for(index_);
         index_.stored_columns = schema::columns_to_store(table_, index_);
     }
@@ -285,6 +286,7 @@ std::string name_of_index_expression(ast expression) {
 bool is_index_option(std::string_view method, std::string_view name) {
     if (method == "gin") return name == "fastupdate" || name == "gin_pending_list_limit";
     if (method == "bm25") return name == "text_config" || name == "k1" || name == "b";
+    if (method == "hnsw" || method == "ivfflat") return is_vector_option(method, name);
     if (method == "bloom") {
         for (int column = 1; column <= 32; ++column) {
             if (name == "col" + std::to_string(column)) return true;
@@ -409,7 +411,8 @@ void set_index_options(session_context& session, schema::index_descriptor& index
         if (option.has("defnamespace") || !is_index_option(index.method_name(), name))
             throw error(errc::invalid_parameter_value, "unrecognized parameter \"" + name + "\"");
         index.options.push_back(name + "=" + index_option_value(option, text));
-        if (index.search_method != "bm25") note_no_effect(session, "storage parameter \"" + name + "\"");
+        if (index.search_method != "bm25" && !index.is_vector())
+            note_no_effect(session, "storage parameter \"" + name + "\"");
     }
 }
 

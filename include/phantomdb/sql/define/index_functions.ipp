@@ -138,7 +138,9 @@ private:
         auto const site = pl::call_site::read(site_text);
         schema::catalog const& catalog = session_.edit().now();
         auto const routine = catalog.get<schema::routine_descriptor>(site.routine);
-        if (bodies.size() == max_bodies || routine->is_aggregate() || routine->language == "plpgsql") return false;
+        if (bodies.size() == max_bodies || routine->is_aggregate() ||
+            (routine->language != "sql" && routine->language != "internal"))
+            return false;
         if (rights_on(catalog, session_.role, guarded_object_of(catalog, *routine)) == 0) return false;
         pl::routine_surroundings const inside(session_, *routine);
         schema::expression_code code;

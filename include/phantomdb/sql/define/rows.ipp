@@ -91,8 +91,10 @@ bool write_entries(session_context& session, schema::table_layout const& layout,
     std::uint64_t done = 0, total = estimated_rows(session, layout.table->id);
     report.at(0, total);
     auto const& target = layout.indexes[index];
-    auto const builder =
-        target.has_method() ? exec::method_of(target).make_builder({layout, target, &session.core()}) : nullptr;
+    auto const builder = target.has_method()
+                             ? exec::method_of(target).make_builder(
+                                   {layout, target, &session.core(), session.transaction()->spill_account()})
+                             : nullptr;
     auto const put = [&](std::string_view key, std::string_view bytes) { build.put(key, bytes); };
     each_stored_batch(session, layout.table->id, [&](std::span<storage::slice const> rows) {
         for (storage::slice const& row : rows) {

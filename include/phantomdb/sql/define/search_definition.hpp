@@ -7,6 +7,7 @@
 #include <phantomdb/schema/class_options.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/index_configurations.hpp>
+#include <phantomdb/sql/define/vector_definition.hpp>
 #include <phantomdb/table/search/bm25.hpp>
 
 #include <algorithm>
@@ -82,6 +83,7 @@ inline void bind_search_index(session_context& session, schema::table_descriptor
 
 inline void check_changed_search_options(schema::index_descriptor const& before,
                                          schema::index_descriptor const& after) {
+    if (after.is_vector()) check_vector_options(after);
     if (after.search_method != "bm25") return;
     exec::bm25_parameters::of(after);
     if (before.option("text_config") == after.option("text_config")) return;

@@ -137,6 +137,7 @@ std::shared_ptr<plan::index_expressions const> add_index_expressions(schema::tab
             for (schema::index_key const& key : index.keys) known.covered.push_back(key.column);
         }
         if (index.is_search()) add_search_keys(exec::search_index(*layout.table, index), *expressions, known);
+        known.is_vector = index.is_vector();
         known.partial = index.is_partial() || !exec::has_current_keys(index);
         for (std::size_t k = 0; k < known.columns.size(); ++k) {
             if (!index.keys[k].is_computed()) continue;

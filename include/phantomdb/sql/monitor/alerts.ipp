@@ -203,7 +203,7 @@ private:
 
     std::string index_backlog() const {
         if (now_.indexes.largest_backlog < postings::backlog_limit) return {};
-        return fmt::format("A search index has {} unpacked entries, so its writers are slowed.",
+        return fmt::format("A search index has a backlog worth {} unpacked entries, so its writers are slowed.",
                            now_.indexes.largest_backlog);
     }
 

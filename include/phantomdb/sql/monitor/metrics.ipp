@@ -248,7 +248,8 @@ void add_storage_metrics(metric_families& out, readings const& now) {
         out.gauge("phantomdb_background_failures", "Consecutive failures of a background task.",
                   now.troubles.tasks[task].failures,
                   {{"task", std::string(mvcc::name_of(mvcc::background_task{task}))}});
-    out.gauge("phantomdb_index_backlog_entries", "The most unpacked entries of any search index; 0 on a follower.",
+    out.gauge("phantomdb_index_backlog_entries",
+              "The most unpacked entries of any search index, with 64 for each vector; 0 on a follower.",
               now.indexes.largest_backlog);
     out.gauge("phantomdb_indexes_needing_reindex", "Indexes that queries cannot use until REINDEX.",
               now.indexes.needing_reindex);

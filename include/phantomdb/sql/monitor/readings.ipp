@@ -78,7 +78,8 @@ index_census count_indexes(data_directory::engine& parts, schema::catalog const&
             if (!reads_backlog || !index.is_search()) continue;
             try {
                 auto const backlog = measure_index(parts.view(), index.id, postings::backlog_of);
-                census.largest_backlog = std::max(census.largest_backlog, backlog.value_or(0));
+                census.largest_backlog =
+                    std::max(census.largest_backlog, backlog.value_or(0) * postings::backlog_weight(index));
             } catch (error const& failure) {
                 if (failure.code == errc::query_canceled) throw;
                 reads_backlog = false;  // The other readings matter most when the store cannot be read.

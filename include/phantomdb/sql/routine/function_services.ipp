@@ -36,6 +36,28 @@ bool session_core::query_rows(std::string_view text, std::span<type_id const> co
     return true;
 }
 
+void session_core::run_block(std::string body, std::vector<value> const& arguments, std::string const& search_path,
+                             schema::object_id as_role) {
+    auto entry = std::make_shared<schema::routine_descriptor>();
+    entry->name = "inline_code_block";
+    entry->language = "plpgsql";
+    entry->body = std::move(body);
+    entry->result = {{type_id::void_}};
+    entry->settings = {"search_path=" + search_path, "DateStyle=ISO", "IntervalStyle=postgres", "extra_float_digits=1",
+                       "standard_conforming_strings=on"};
+    entry->security_definer = as_role != 0;
+    entry->access.owner = as_role;
+    std::vector<nullable_datum> cells;
+    for (value const& argument : arguments) {
+        entry->parameters.push_back({"", 'i', {argument.type()}, ""});
+        cells.push_back(argument.get());
+    }
+    pl::routine_surroundings const inside(*this, *entry);
+    pl::invocation invoked(*this, pl::compile_routine(*this, entry, {}, 0));
+    invoked.pass(cells);
+    invoked->run();
+}
+
 void session_core::send_notice(error const& report) {
     note(severity::notice, report.code, report.message, report.detail);
 }

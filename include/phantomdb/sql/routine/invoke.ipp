@@ -1,6 +1,8 @@
 /// @file Defines what sql/routine/invoke.hpp declares, and how a call enters and leaves its routine.
 #pragma once
 
+#include <phantomdb/functions/single_row.hpp>
+#include <phantomdb/sql/models/functions.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
@@ -148,6 +150,15 @@ bool is_spared_by_null(program const& code, std::span<nullable_datum const> argu
     return code.routine->strict && std::ranges::any_of(arguments, &nullable_datum::null);
 }
 
+nullable_datum call_model_routine(session_core& session, schema::routine_descriptor const& routine,
+                                  std::span<nullable_datum const> arguments, arena& memory) {
+    std::vector<exec::kernel_input> types(1);
+    for (auto const& parameter : routine.parameters) types.push_back({.type = parameter.declared.type});
+    return exec::call_for_one_row(
+        {arguments.data(), types.data(), arguments.size()}, routine.result.type,
+        [&](exec::kernel_arguments const& work) { call_model(session, &routine, memory, work); });
+}
+
 /// Whether a CALL or DO that begins now may end the transaction.
 bool may_end_transaction(session_core const& session) {
     if (session.routines.innermost) return session.routines.innermost->may_commit;
@@ -163,6 +174,7 @@ std::shared_ptr<prepared_statement const> query_of_arguments(prepared_statement 
 nullable_datum call_function(session_core& session, std::span<nullable_datum const> arguments, arena& memory) {
     auto code = program_of_call(session, arguments[0]);
     if (is_spared_by_null(*code, arguments)) return {};
+    if (code->is_model) return call_model_routine(session, *code->routine, arguments, memory);
     invocation call(session, std::move(code));
     call.pass(arguments.subspan(1));
     call->run();
@@ -236,10 +248,23 @@ std::string run_call(session_core& session, prepared_statement const& prepared,
 
 namespace phantomdb::sql {
 
+bool session_core::run_model(function_id which, exec::call_context& call, exec::kernel_arguments const& work) {
+    auto const code = calls_routine(which) ? pl::program_of_call(*this, work.inputs[0].values[0]) : nullptr;
+    if (code && !code->is_model) return false;
+    call_model(*this, code ? code->routine.get() : nullptr, call.memory, work);
+    return true;
+}
+
 /// Rows are emitted outside of the routine: the operators above must not run with the routine's role and settings.
 void session_core::routine_rows(std::span<nullable_datum const> arguments,
                                 std::function<bool(std::span<nullable_datum const>)> const& emit) {
     auto const code = pl::program_of_call(*this, arguments[0]);
+    if (code->is_model) {
+        arena memory;
+        nullable_datum const only = pl::call_model_routine(*this, *code->routine, arguments, memory);
+        emit({&only, 1});
+        return;
+    }
     pl::variable const& result = code->variables[pl::program::result];
     bool const has_fields = result.shape && !arguments[0].value.t.ends_with('*');
     std::vector<sql_type> types;

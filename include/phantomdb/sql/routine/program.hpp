@@ -115,6 +115,7 @@ struct program {
     std::shared_ptr<schema::routine_descriptor const> routine;
     std::string title;  ///< as CONTEXT names it; empty: it does not
     bool is_sql = false;
+    bool is_model = false;       ///< The routine has no steps, and its body names a model.
     bool is_definition = false;  ///< the stored WHEN of a trigger
     name_conflict on_conflict = name_conflict::refuse;
     std::deque<variable> variables;

@@ -1,6 +1,7 @@
 /// @file Defines how a routine becomes a `program`, but for the statements of PL/pgSQL.
 #pragma once
 
+#include <phantomdb/catalog/model_tables.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/catalog/routine_text.hpp>
 #include <phantomdb/catalog/token_reader.hpp>
@@ -251,8 +252,9 @@ std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<
     }
     declare_parameters(*code, catalog, site);
     try {
+        code->is_model = is_model_language(entry->language);
         if (code->is_sql) parse_sql_body(*code);
-        else parse_plpgsql(*code, names);
+        else if (!code->is_model) parse_plpgsql(*code, names);
     } catch (error& wrong) {
         wrong.position = 0;  // it is not one in the client's text
         throw;

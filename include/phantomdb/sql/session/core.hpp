@@ -181,6 +181,10 @@ public:
                         std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     bool query_rows(std::string_view text, std::span<type_id const> columns, row_visitor const& visit) override;
     void send_notice(error const& report) override;
+    bool run_model(function_id which, exec::call_context& context, exec::kernel_arguments const& work) override;
+    /// Lets a built-in function run a block of PL/pgSQL as a role, by default the caller's. `$1` is the first argument.
+    void run_block(std::string body, std::vector<value> const& arguments,
+                   std::string const& search_path = "pg_catalog, pg_temp", schema::object_id as_role = 0);
     void feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
                    std::function<bool(std::span<nullable_datum const>)> const& emit) override;
     void file_rows(exec::call_context& context, std::span<nullable_datum const> arguments,

@@ -61,6 +61,9 @@ cluster::object_rule rule_for_index(schema::table_descriptor const& table, clust
                                     schema::index_descriptor const& index) {
     // A columnar index has the keys of the rows, and the other two have no entries.
     if (index.is_columnar() || index.is_definition_only() || table.is_partitioned()) return table_rule;
+    // See table/vectors/format.hpp.
+    if (index.is_vector() && schema::type_of_key(table, index.keys.back()).id != type_id::sparsevec)
+        return {index.id, {{type_id::int8, {.never_null = true}}}};
     if (index.method == schema::engine::hash || index.is_search() || index.is_computed() || index.keys.empty())
         return {index.id, {}};
     auto const parts = schema::key_parts(table, index);

@@ -7,6 +7,7 @@
 #include <phantomdb/sql/define/standard_body.hpp>
 #include <phantomdb/sql/large_objects/functions.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/models/functions.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/origins.hpp>
@@ -60,6 +61,13 @@ public:
                 return next;
             }
             case function_id::set_config: return set_config();
+
+            case function_id::load_model:
+                return require_right_to_call(which), load_model(session_, text(0), text(1)), made("");
+            case function_id::drop_model: return require_right_to_call(which), drop_model(session_, text(0)), made("");
+            case function_id::keep_filled:
+                return keep_filled(session_, arguments_[0].null ? 0 : oid(0), text_or_empty(1), arguments_[2]),
+                       made("");
 
             case function_id::pg_notify:
                 return session_.notifications.notify(text_or_empty(0), text_or_empty(1)), made("");

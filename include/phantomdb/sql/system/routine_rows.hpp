@@ -28,7 +28,8 @@ void each_trigger_holder(system_rows& rows, auto const& visit) {
 }
 
 /// Object ids in pg_language.
-inline constexpr schema::object_id internal_language_id = 12, sql_language_id = 14, plpgsql_language_id = 13563;
+inline constexpr schema::object_id internal_language_id = 12, sql_language_id = 14, plpgsql_language_id = 13563,
+                                   onnx_language_id = 9011, trees_language_id = 9012;
 
 inline void add_routine_row(system_rows& rows, schema::routine_descriptor const& entry) {
     auto const when = [](bool holds, std::string text) {
@@ -60,6 +61,8 @@ inline void add_routine_row(system_rows& rows, schema::routine_descriptor const&
     rows.add(entry.id, entry.name, entry.schema, object.owner,
              entry.is_aggregate() || entry.language == "internal" ? internal_language_id
              : entry.language == "sql"                            ? sql_language_id
+             : entry.language == "onnx"                           ? onnx_language_id
+             : entry.language == "trees"                          ? trees_language_id
                                                                   : plpgsql_language_id,
              std::stod(entry.cost), entry.returns_set ? std::stod(entry.rows) : 0.0, variadic, 0,
              entry.is_procedure     ? "p"

@@ -16,6 +16,10 @@
 #include <span>
 #include <string>
 
+namespace phantomdb::postings {
+class packer;  // table/postings/packer.hpp
+}
+
 namespace phantomdb::exec {
 
 struct key_span;  // table/table_access.hpp
@@ -24,6 +28,7 @@ struct index_reference {
     schema::table_layout const& layout;
     schema::table_layout::index const& index;  ///< It is an element of `layout.indexes`.
     index_routines* routines = nullptr;        ///< Builds and checks compute rows with it.
+    storage::spill_account* spill = nullptr;   ///< Builds sort with it.
 
     schema::index_descriptor const& descriptor() const {
         return layout.table->indexes[static_cast<std::size_t>(&index - layout.indexes.data())];
@@ -84,6 +89,8 @@ public:
     }
     /// Returns null if a new index is filled through `change`.
     virtual std::unique_ptr<index_builder> make_builder(index_reference) const { return nullptr; }
+    /// Returns null unless the index has a backlog to pack.
+    virtual std::shared_ptr<postings::packer> make_packer(index_reference) const { return nullptr; }
 
     /// Passes each row that the plan's access path asks for to the sink, once.
     virtual flow_signal read(index_reference, index_scan const&, stored_row_sink) const = 0;
@@ -102,10 +109,12 @@ protected:
 index_method const& path_method();      // table/index/path_method.ipp
 index_method const& search_method();    // table/search/search_method.ipp
 index_method const& columnar_method();  // table/index/columnar_method.ipp
+index_method const& vector_method();    // table/vectors/vector_method.ipp
 
 /// Requires `index.has_method()`.
 inline index_method const& method_of(schema::table_layout::index const& index) {
     if (index.kind == schema::index_kind::columnar) return columnar_method();
+    if (index.kind == schema::index_kind::vector) return vector_method();
     return index.kind == schema::index_kind::paths ? path_method() : search_method();
 }
 

@@ -2,10 +2,14 @@
 #pragma once
 
 #include <phantomdb/mvcc/notice_keys.hpp>
+#include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/table/postings/block_format.hpp>
 #include <phantomdb/table/postings/packer.hpp>
 #include <phantomdb/table/postings/seekable_scan.hpp>
 #include <phantomdb/table/table_locks.hpp>
+
+#include <chrono>
+#include <thread>
 
 namespace phantomdb::postings {
 
@@ -93,20 +97,25 @@ private:
 
 }  // namespace
 
-packer::outcome packer::step(exec::sql_transaction transaction) {
-    if (!transaction.lock(exec::table_lock_key(table_), mvcc::lock_mode::key_share, mvcc::lock_wait::skip) ||
-        !transaction.lock(store_key(index_, section::totals), mvcc::lock_mode::update, mvcc::lock_wait::skip))
-        return outcome::busy;
-    transaction.take_first_snapshot(mvcc::isolation::serializable);
-    exec::sql_view const view = transaction.untracked_view();
+void throttle(exec::sql_transaction const& transaction, schema::object_id index, std::string_view key,
+              std::size_t deltas, std::uint64_t weight) {
+    constexpr std::uint64_t deltas_per_look = 4096, max_pause_ms = 50;
+    if ((codec::hash64(key) + transaction.id()) % deltas_per_look >= deltas * weight) return;
+    exec::sql_view const view = transaction.latest_view();
+    if (!view.is_reachable(storage::object_prefix(index), storage::object_end(index))) return;
+    std::uint64_t const excess = backlog_of(view, index) * weight / backlog_limit;
+    if (excess > 0) std::this_thread::sleep_for(std::chrono::milliseconds(std::min(10 * excess, max_pause_ms)));
+}
+
+std::size_t packer::fold(exec::sql_transaction& transaction, exec::sql_view const& view, seekable_scan& deltas,
+                         std::size_t limit) {
     term_packer terms(transaction, view, index_, is_scored_);
-    seekable_scan deltas(view, position_, store_key(index_, section::blocks));
     std::size_t count = 0;
     std::vector<delta> changes;
-    for (arena memory; deltas.is_valid() && count < batch_; memory.reset()) {
+    for (arena memory; deltas.is_valid() && count < limit; memory.reset()) {
         std::string const term(term_of(deltas.key()));
         changes.clear();
-        for (; deltas.is_valid() && count < batch_ && deltas.key().substr(section_bytes).starts_with(term);
+        for (; deltas.is_valid() && count < limit && deltas.key().substr(section_bytes).starts_with(term);
              deltas.next()) {
             changes.push_back(delta::of(deltas.key().substr(section_bytes + term.size()), deltas.value(), memory));
             transaction.record_read(deltas.key());
@@ -115,6 +124,18 @@ packer::outcome packer::step(exec::sql_transaction transaction) {
         }
         terms.pack(term, changes);
     }
+    return count;
+}
+
+packer::outcome packer::step(exec::sql_transaction transaction, function_ref<bool()> is_current) {
+    if (!transaction.lock(exec::table_lock_key(table_), mvcc::lock_mode::key_share, mvcc::lock_wait::skip) ||
+        !transaction.lock(store_key(index_, section::totals), mvcc::lock_mode::update, mvcc::lock_wait::skip))
+        return outcome::busy;
+    transaction.take_first_snapshot(mvcc::isolation::serializable);
+    if (!is_current()) return outcome::busy;
+    exec::sql_view const view = transaction.untracked_view();
+    seekable_scan deltas(view, position_, store_key(index_, section::blocks));
+    std::size_t const count = fold(transaction, view, deltas, batch_);
     if (count > 0) transaction.erase(mvcc::notice_prefix(mvcc::notice_kind::packing));
     try {
         transaction.commit();

@@ -3,6 +3,7 @@
 
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/table/search/search_predicates.hpp>
+#include <phantomdb/table/top_k_feedback.hpp>
 
 namespace phantomdb::exec {
 
@@ -19,6 +20,8 @@ public:
     }
 
     void recheck(plan::search_step const* conjunct) { rechecks_.push_back(conjunct); }
+    /// The filter is borrowed.
+    void filter_early(early_filter const& filter) { early_ = filter.accepts ? &filter : nullptr; }
     void recheck_all() { rechecks_ = predicates_.conjuncts(); }
 
     bool add(postings::row_id const& row) {
@@ -61,12 +64,19 @@ public:
 private:
     void fetch() {
         stored_.resize(keys_.size());
-        predicates_.source.view.get_many(keys_, stored_);
+        predicates_.source.view.get_many(keys_, stored_,
+                                         early_ != nullptr ? codec::wanted_values::raw() : codec::wanted_values());
         for (std::size_t i = 0; i < keys_.size(); ++i) {
             if (!stored_[i]) {
                 throw error(errc::index_corrupted,
                             "index \"" + predicates_.index.descriptor.name + "\" has an entry without a row")
                     .with_hint("Rebuild it with REINDEX.");
+            }
+            if (early_ != nullptr && codec::looks_split(stored_[i]->value)) {
+                storage::stored_value narrow{stored_[i]->value};
+                predicates_.source.view.join(keys_[i], narrow, {early_->columns});
+                if (!early_->accepts({keys_[i], narrow.value})) continue;
+                predicates_.source.view.join(keys_[i], *stored_[i], {});
             }
             rows_.push_back({keys_[i], stored_[i]->value});
         }
@@ -83,6 +93,7 @@ private:
 
     search_predicates& predicates_;
     stored_row_sink sink_;
+    early_filter const* early_ = nullptr;
     std::string table_, null_row_;
     std::vector<plan::search_step const*> rechecks_;
     std::size_t batch_ = 10;

@@ -7,9 +7,6 @@
 #include <phantomdb/table/search/search_builder.hpp>
 #include <phantomdb/table/search/search_check.hpp>
 
-#include <chrono>
-#include <thread>
-
 namespace phantomdb::exec {
 
 namespace {
@@ -48,7 +45,7 @@ public:
             bytes += key_.size() + value.size();
         }
         if (std::size_t const terms = old_terms.size() + new_terms.size(); write.locks && terms > 0)
-            throttle(write.transaction, target.index.id, terms);
+            postings::throttle(write.transaction, target.index.id, key_, terms, 1);
         return bytes;
     }
 
@@ -74,16 +71,6 @@ private:
         });
     }
 
-    /// Pauses while the packer is far behind. A hash picks the rows that look, so short sessions are slowed as much as long ones.
-    void throttle(sql_transaction const& transaction, schema::object_id index, std::size_t terms) const {
-        constexpr std::uint64_t terms_per_look = 4096, max_pause_ms = 50;
-        if ((codec::hash64(key_) + transaction.id()) % terms_per_look >= terms) return;
-        sql_view const view = transaction.latest_view();
-        if (!view.is_reachable(storage::object_prefix(index), storage::object_end(index))) return;
-        std::uint64_t const excess = postings::backlog_of(view, index) / postings::backlog_limit;
-        if (excess > 0) std::this_thread::sleep_for(std::chrono::milliseconds(std::min(10 * excess, max_pause_ms)));
-    }
-
     row_terms old_terms_, new_terms_;
     std::vector<std::size_t> inputs_;
     std::string key_;
@@ -98,6 +85,9 @@ public:
     }
     std::unique_ptr<index_builder> make_builder(index_reference target) const override {
         return std::make_unique<search_builder>(target);
+    }
+    std::shared_ptr<postings::packer> make_packer(index_reference target) const override {
+        return std::make_shared<postings::packer>(target.layout.table->id, target.descriptor());
     }
 
     flow_signal read(index_reference target, index_scan const& scan, stored_row_sink sink) const override {

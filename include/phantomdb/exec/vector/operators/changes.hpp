@@ -17,16 +17,35 @@
 
 namespace phantomdb::exec {
 
+struct generated_column {
+    std::size_t ordinal;
+    any_expression expression;
+    /// If it calls a model, it keeps its value while these columns do.
+    std::vector<std::size_t> inputs{};
+
+    bool is_unchanged(chunk const& rows, std::size_t row, schema::row_reference before) const {
+        return !inputs.empty() && before.values != nullptr && std::ranges::all_of(inputs, [&](std::size_t input) {
+            nullable_datum const now = cell_at(rows.columns[input], row), old = before.at(input);
+            if (now.null || old.null) return now.null == old.null;
+            sql_type const type = rows.columns[input].type;
+            if (physical_of(type.id) == physical::text)
+                return std::string_view(now.value.t) == std::string_view(old.value.t);
+            return physical_of(type.id) == physical::integer ? now.value.i == old.value.i
+                                                             : to_text(type, now.value) == to_text(type, old.value);
+        });
+    }
+};
+
 /// Generated columns, guards and CHECK conditions, over the columns of a new row.
 struct row_rules {
-    std::vector<std::pair<std::size_t, any_expression>> generated;  ///< column, expression
+    std::vector<generated_column> generated;
     std::vector<any_expression> checks;
     row_guards guards;
     std::vector<sql_type> types;  ///< of the table's columns
 
     /// Completes and checks the new row that lies in `out` at its current place, columns from `offset` on.
     void apply(dynamic_context& context, schema::table_layout const& layout, chunk_builder& out, std::size_t offset,
-               guard_phase phase, std::string_view old_key = {}) {
+               guard_phase phase, std::string_view old_key = {}, schema::row_reference before = {}) {
         if (generated.empty() && checks.empty() && guards.empty()) return;
         std::size_t row = out.size();
         chunk one;
@@ -35,8 +54,10 @@ struct row_rules {
         one.count = 1;
         one.columns.resize(types.size());
         for (std::size_t i = 0; i < types.size(); ++i) one.columns[i] = out.buffer(offset + i).view(types[i]);
-        for (auto& [column, expression] : generated) {
-            out.put(offset + column, cell_at(expression->evaluate(context, one), row));
+        for (generated_column& column : generated) {
+            out.put(offset + column.ordinal, column.is_unchanged(one, row, before)
+                                                 ? before.at(column.ordinal)
+                                                 : cell_at(column.expression->evaluate(context, one), row));
         }
         std::vector<datum> values;
         std::vector<std::uint8_t> nulls;
@@ -279,7 +300,7 @@ private:
                 throw error(errc::feature_not_supported, "invalid ON UPDATE specification");
             return false;
         }
-        rules.apply(context, *layout, out, 0, guard_phase::updated_row);
+        rules.apply(context, *layout, out, 0, guard_phase::updated_row, {}, before.reference());
         if (writer.has_nested_statements() && writer.transaction().latest(rival.row_key) != stored)
             throw changed_by_routine("updated");
         after.take(out, 0, width);
@@ -394,7 +415,7 @@ private:
     bool write_directly(dynamic_context& context, row_claim const& claim, chunk_row row, chunk_builder& out,
                         bool& is_checked) {
         if (!layout->table->triggers.empty()) return false;
-        rules.apply(context, *layout, out, offset, guard_phase::updated_row, key_of(row));
+        rules.apply(context, *layout, out, offset, guard_phase::updated_row, key_of(row), before.reference());
         is_checked = true;
         // A row that this statement has moved may have the key of a later one that others have deleted.
         if (moves_rows || !claim.can_write_directly()) return false;
@@ -407,7 +428,8 @@ private:
     /// Writes a row that was claimed. Returns false if a trigger skips it.
     bool write(dynamic_context& context, chunk_row row, chunk_builder& out, bool is_checked) {
         if (!passes_triggers(context, *layout, key_of(row), &before, after, out, offset)) return false;
-        if (!is_checked) rules.apply(context, *layout, out, offset, guard_phase::updated_row, key_of(row));
+        if (!is_checked)
+            rules.apply(context, *layout, out, offset, guard_phase::updated_row, key_of(row), before.reference());
         after.take(out, offset, rules.types.size());
         std::string_view const key =
             context.shared.writer.update(*layout, key_of(row), before.reference(), after.reference());
