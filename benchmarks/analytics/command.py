@@ -46,7 +46,8 @@ def parse(words: list[str]) -> argparse.Namespace:
     add("plan", "The planner's unit costs, measured.", 9, "seek,sort_step")
     add("typed", "Constant queries beside their SQL, DuckDB, SQLite and libpq.", 3, "tpch, columnar, tpcc, remote or 'q05,q1*'")
     add("large", "Data much larger than a memory limit of 256 MB. It needs 30 GB of disk.", 3, "tpch, copy, cluster, growth or postgres")
-    search = add("search", "Indexes and text search beside PostgreSQL and Tantivy.", 5, "queries, writes, ranking or statements")
+    parts = "queries, writes, ranking, statements, images, embeddings or models"
+    search = add("search", "Indexes and text search beside PostgreSQL and Tantivy.", 5, parts)
     search.add_argument("--postgres", type=absolute, metavar="FOLDER", default=harness.POSTGRES_15, help="has PostgreSQL's programs")
     arguments = parser.parse_args(words)
     if min(arguments.rounds, arguments.scale, arguments.timeout) <= 0:

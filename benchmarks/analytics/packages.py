@@ -15,6 +15,7 @@ PSYCOPG = "psycopg[binary]==3.3.10"
 NUMPY = "numpy==2.3.4"
 DUCKDB = "duckdb==2.0.1"
 TANTIVY = "tantivy==0.27.0"
+MODELS = ("huggingface_hub==0.36.0", "onnxruntime==1.32.0", "tokenizers==0.22.1", "treelite==4.8.1", "xgboost-cpu==3.2.0")
 TPCH_ROWS = "tpchgen-cli==4.0.0"
 TPCH_QUERIES = "duckdb==1.1.3"  # has the texts built in; DuckDB 2.0 would download an extension
 TPCDS = ("duckdb==1.5.5", "duckdb-extension-tpcds==1.5.5")  # generates the rows and has the query texts

@@ -6,13 +6,14 @@ import contextlib
 import pathlib
 from collections.abc import Callable, Iterator, Sequence
 
-from analytics import report, servers
+from analytics import packages, report, servers
 from analytics.options import Options
 from analytics.timing import ratio
 
 from . import ranking, statements, timing, workload, writes
 
 BUFFERS_MB = 1024
+VECTOR_PARTS = {"images", "embeddings", "models"}  # They run only when named, and the first two need pgvector.
 
 
 @contextlib.contextmanager
@@ -34,10 +35,22 @@ def show(comparisons: Sequence[timing.Comparison]) -> bool:
     return all(line.is_good for line in comparisons)
 
 
+def run_vectors(options: Options, postgres: pathlib.Path) -> None:
+    packages.make_importable(options.build, packages.NUMPY, *packages.MODELS)
+    from . import models, vectors
+
+    with loaded(options, postgres, "vectors", lambda *_: None) as pair:
+        for name, corpus in (("images", vectors.images), ("embeddings", vectors.texts)):
+            if name in options.only:
+                print(vectors.compare(pair, corpus(options), options.rounds), end="\n\n")
+        if "models" in options.only:
+            print(models.compare(pair[0], options), end="\n\n")
+
+
 def run(options: Options, postgres: pathlib.Path) -> bool:
     """Returns false if a statement failed or gave wrong rows."""
     parts = set(options.only) or {"queries", "writes", "ranking", "statements"}
-    if unknown := parts - {"queries", "writes", "ranking", "statements"}:
+    if unknown := parts - VECTOR_PARTS - {"queries", "writes", "ranking", "statements"}:
         raise SystemExit(f"tools/bench: search has no part named {', '.join(sorted(unknown))}")
     print(report.machine(), end="\n\n")
     is_good = True
@@ -50,6 +63,8 @@ def run(options: Options, postgres: pathlib.Path) -> bool:
     if "ranking" in parts:
         with loaded(options, postgres, "ranking", ranking.load) as pair:
             is_good &= ranking.run(pair, options)
+    if parts & VECTOR_PARTS:
+        run_vectors(options, postgres)
     if "statements" in parts:
         is_good &= show(statements.measure(options.phantomd.parent, options.scale, rounds=options.rounds))
     return is_good
