@@ -78,7 +78,7 @@ std::string text_of(Value const& value) {
         text = std::to_string(value);
     } else if constexpr (std::ranges::input_range<Value const>) {
         for (auto const& row : value) text += (text.empty() ? "" : " ") + text_of(row);
-        if constexpr (pdb::detail::is_vector<Value>) text = "[" + text + "]";
+        if constexpr (pdb::detail::is_list_member<Value>) text = "[" + text + "]";
     } else if constexpr (pdb::detail::is_tuple<Value>) {
         std::apply([&](auto const&... parts) { ((text += (text.empty() ? "" : ",") + text_of(parts)), ...); }, value);
     } else {

@@ -61,7 +61,7 @@ struct path_steps<First, Second, Rest...> : path_steps<Second, Rest...> {
     static_assert(std::is_same_v<reached_by<First>, owner_of<Second>>,
                   "phantomdb: this path goes through a member of another struct than the step before it holds");
     static constexpr bool crosses_vector =
-        is_vector<plain_type<type_of<First>>> || path_steps<Second, Rest...>::crosses_vector;
+        is_list_member<plain_type<type_of<First>>> || path_steps<Second, Rest...>::crosses_vector;
 };
 
 template <auto Member>

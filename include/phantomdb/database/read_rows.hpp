@@ -88,7 +88,7 @@ Target read_nested(Cell const& cell, Read const& read) {
     Target result{};
     bool has_row = false;
     cell.each([&](auto& inner) {
-        if constexpr (is_vector<Target> && Cell::is_many) {
+        if constexpr (is_list_member<Target> && Cell::is_many) {
             result.push_back(read(inner, std::type_identity<typename Target::value_type>{}));
         } else {
             if (std::exchange(has_row, true)) exec::refuse_second_row();
@@ -239,7 +239,7 @@ constexpr wording problem_of_named_member(query::query_view const& q, query::nod
     if (nested == query::none) return problem_of_member(member, q.columns_of(source)[column]);
     query::expression const& e = q.expressions[nested];
     if (e.column == query::nested_rows) {
-        if constexpr (is_vector<Member>) return problem_of_element<typename Member::value_type>(q, e, member.name);
+        if constexpr (is_list_member<Member>) return problem_of_element<typename Member::value_type>(q, e, member.name);
         else
             return wording("phantomdb: member `", member.name,
                            "` must be a std::vector, as the query selects many under that name");

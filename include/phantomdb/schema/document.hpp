@@ -31,9 +31,9 @@ namespace phantomdb {
 namespace detail {
 
 template <class T>
-inline constexpr bool is_vector = false;
+inline constexpr bool is_list_member = false;
 template <class T>
-inline constexpr bool is_vector<std::vector<T>> = !std::is_same_v<T, std::byte>;
+inline constexpr bool is_list_member<std::vector<T>> = !std::is_same_v<T, std::byte>;
 template <class T>
 inline constexpr bool is_text_map = false;
 template <class T>
@@ -68,7 +68,7 @@ void write_part(document_builder& builder, T const& value, std::optional<documen
     } else if constexpr (std::is_same_v<T, std::string>) {
         require_valid_text(value);
         builder.string(value);
-    } else if constexpr (is_vector<T>) {
+    } else if constexpr (is_list_member<T>) {
         builder.begin_array();
         for (auto const& element : value) write_part(builder, element, std::nullopt);
         builder.end_array();
@@ -143,7 +143,7 @@ void read_part(T& value, document_view from) {
     } else if constexpr (std::is_same_v<T, std::string>) {
         if (!from.is_string()) wrong_part(from, "a string");
         value = from.as_string();
-    } else if constexpr (is_vector<T>) {
+    } else if constexpr (is_list_member<T>) {
         if (!from.is_array()) wrong_part(from, "an array");
         value.clear();
         for (std::size_t i = 0; i < from.size(); ++i) read_part(value.emplace_back(), from.element(i));
