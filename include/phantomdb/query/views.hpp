@@ -85,6 +85,11 @@ private:
                        count == 0 ? "` has no column `" : "` has several columns called `", Column.view(), "`");
     });
 
+    template <std::size_t Ordinal, class... Types>
+    static constexpr auto column_at(query::term const& root, type_list<Types...>) {
+        return query::expression_of<1, std::tuple_element_t<Ordinal, std::tuple<Types...>>>{{{root}}};
+    }
+
 public:
     using record = typename compiled::row;
     static constexpr table_shape shape{Name.view(), &columns, {}, {}, {}, {}, {}};
@@ -103,9 +108,7 @@ public:
         query::term root = query::term_of(query::term_kind::column, alias_name);
         root.record = &columns;
         root.ordinal = static_cast<std::int16_t>(ordinal);
-        return [&]<class... Types>(type_list<Types...>) {
-            return query::expression_of<1, std::tuple_element_t<ordinal, std::tuple<Types...>>>{{{root}}};
-        }(types{});
+        return column_at<static_cast<std::size_t>(ordinal)>(root, types{});
     }
     template <fixed_string Column>
     static constexpr auto col = column<Column>({});

@@ -154,7 +154,7 @@ boost::json::value read_tree(std::string_view text, boost::json::storage_ptr mem
     boost::json::parse_options options;
     options.max_depth = std::min(deepest_tree, stack_left() / bytes_a_level);
     boost::json::stream_parser reader(std::move(memory), options);
-    boost::json::error_code failure;
+    boost::system::error_code failure;
     for (; !text.empty() && !failure; text.remove_prefix(std::min(piece, text.size()))) {
         check_cancelled();
         reader.write(text.data(), std::min(piece, text.size()), failure);
