@@ -10,6 +10,8 @@
 #include <phantomdb/storage/btree/tree_snapshot.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
+#include <boost/container/small_vector.hpp>
+
 #include <algorithm>
 #include <atomic>
 #include <cstddef>
@@ -156,8 +158,8 @@ public:
 
 private:
     /// Room for `size` elements, so that adding them takes no memory. Doubles, from what the tree of a short transaction needs.
-    template <class T>
-    static void make_capacity(std::vector<T>& list, std::size_t size) {
+    template <class List>
+    static void make_capacity(List& list, std::size_t size) {
         if (list.capacity() < size) list.reserve(std::max({size, 2 * list.capacity(), std::size_t{4}}));
     }
     template <class T>
@@ -193,10 +195,13 @@ private:
         return newest->number >= from ? newest : nullptr;
     }
 
+    /// The tree of a short transaction allocates no memory for these lists.
+    using version_list = boost::container::small_vector<std::unique_ptr<version_type>, 2>;
+
     std::uint64_t building_ = 1;
     std::vector<typename version_type::kept_piece> retired_;  // since the last publication
-    std::vector<std::unique_ptr<version_type>> versions_;     // by number; the last is the current one
-    std::vector<std::unique_ptr<version_type>> spare_;
+    version_list versions_;                                   // by number; the last is the current one
+    version_list spare_;
     std::atomic<version_type*> current_{nullptr};
 };
 
