@@ -151,12 +151,12 @@ public:
         if (bodies_.has_late())
             section("Bodies of routines that use tables, views or types", bodies_.late_definitions());
         // Rows may name any relation, as regclass. Generated columns may call models.
-        std::ranges::stable_partition(made, [](auto const& relation) {
-            auto const& [oid, name, stores_rows] = relation;
-            return name.starts_with("_phantom_models.") || name.starts_with("\"_phantom_models\".");
-        });
-        for (auto const& [oid, name, stores_rows] : made) {
-            if (stores_rows) rows(oid, name);
+        for (bool const wants_models : {true, false}) {
+            for (auto const& [oid, name, stores_rows] : made) {
+                bool const has_models =
+                    name.starts_with("_phantom_models.") || name.starts_with("\"_phantom_models\".");
+                if (stores_rows && has_models == wants_models) rows(oid, name);
+            }
         }
         sequence_values();
         if (has_large_objects()) large_objects();

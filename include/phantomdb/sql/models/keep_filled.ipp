@@ -32,7 +32,7 @@ constexpr std::string_view define_and_queue = R"(
     if not {has_saga} then raise duplicate_object using message = 'saga "{name}" belongs to another role'; end if;
     perform phantom.start_saga({'name}, jsonb_build_object({stored_key})) from {table} stored where stored.{column} is null;)";
 
-constexpr std::string_view fill_trigger = R"(begin
+constexpr std::string_view fill_trigger_body = R"(begin
     if {is_renamed} then
         raise object_not_in_prerequisite_state using message = 'a table with a filled column was renamed',
             hint = 'Call phantom.keep_filled again.';
@@ -126,7 +126,7 @@ public:
         }
         add_primary_key();
         values_["define"] = expanded(define_and_queue);
-        values_["trigger"] = expanded(fill_trigger);
+        values_["trigger"] = expanded(fill_trigger_body);
         run(start_filling);
     }
 
