@@ -86,6 +86,20 @@ class Placement(Stage):
         self.sql(node, "drop table a, b, orders, stock, warehouses, small; select phantom.set_goal('groups', '2')")
         self.eventually(node, f"select count(*) from phantom.shards; select raft_group {GROUPS}; {UNMET}", ["0", "1", "2"])
 
+    def test_leaders_are_evened_out_after_a_long_transaction(self) -> None:
+        node = self.found({"groups": "3"})
+        self.await_groups({1: 3, 2: 3, 3: 3})
+        self.sql(node, TABLES)
+        self.nodes[3].stop()
+        with Client(node) as client:
+            self.eventually(node, f"select bool_and(leader in (1, 2)), count(leader) {GROUPS}", ["t|3"])
+            self.assertEqual(client("begin; update stock set amount = 2"), [])
+            self.nodes[3].launch()
+            self.nodes[3].wait_until_ready()
+            self.eventually(node, f"select count(distinct preferred_leader) {GROUPS}", ["3"])
+            self.assertEqual(client(f"select pg_sleep(4); commit; {TOTAL}"), ["", "600"])
+        self.await_groups({1: 3, 2: 3, 3: 3})
+
     def test_replicas_follow_the_nodes(self) -> None:
         node = self.found({"groups": "4"})
         self.sql(node, TABLES)

@@ -85,7 +85,8 @@ struct replica::state : std::enable_shared_from_this<replica::state> {
         last_change_ = core().log().last();
         return true;
     }
-    void begin_hand_over(node_id successor);
+    /// A transfer that `yields` is given up if writers are still at work after a moment. Any other one makes them fail.
+    void begin_hand_over(node_id successor, bool yields = false);
     void go_on_with_hand_over();
     bool is_handing_over() const { return hand_over_.has_value(); }
     /// Runs `work` on the loop's thread without the lock. The stand-in takes over if that takes long.
@@ -174,7 +175,8 @@ private:
         node_id successor = raft::nobody;
         raft::term_number term = 0;
         clock::time_point latest;  // when it begins although writers are still at work
-        bool has_begun = false;    // in the core
+        bool yields = false;
+        bool has_begun = false;  // in the core
     };
     std::optional<planned_hand_over> hand_over_;
     node_id image_from_ = raft::nobody;

@@ -94,24 +94,25 @@ void replica::state::make_image_if_needed() {
 }
 
 /// Locks do not move with the leadership, so new writers are held back, and those at work get a moment to end.
-void replica::state::begin_hand_over(node_id successor) {
+void replica::state::begin_hand_over(node_id successor, bool yields) {
     constexpr std::chrono::seconds writers_grace{1};
     if (successor == member_->core().id()) return;
     // A repeated request must not extend the time for which open transactions hold up all new ones.
     if (hand_over_ && hand_over_->successor == successor && hand_over_->term == member_->core().term()) return;
-    hand_over_ = {successor, member_->core().term(), clock::now() + writers_grace};
+    hand_over_ = {successor, member_->core().term(), clock::now() + writers_grace, yields};
     go_on_with_hand_over();
 }
 
 void replica::state::go_on_with_hand_over() {
     if (!hand_over_) return;
     auto& core = member_->core();
-    bool const is_given_up = hand_over_->has_begun && core.transferee() == raft::nobody;
+    bool const is_late = clock::now() >= hand_over_->latest;
+    bool const is_given_up = hand_over_->has_begun ? core.transferee() == raft::nobody : is_late && hand_over_->yields;
     if (core.role() != raft::role::leader || core.term() != hand_over_->term || is_given_up) {
         machine_->hold_writers(false);
         hand_over_.reset();
         role_->note_end_of_hand_over();
-    } else if (!hand_over_->has_begun && (machine_->hold_writers(true) || clock::now() >= hand_over_->latest)) {
+    } else if (!hand_over_->has_begun && (machine_->hold_writers(true) || is_late)) {
         hand_over_->has_begun = true;
         core.transfer_leadership(hand_over_->successor);
         wake_.notify_all();

@@ -187,7 +187,9 @@ void group_role::hand_over_to(node_id successor, clock::time_point now) {
     pause.length = now > pause.until + longest ? shortest : std::clamp(2 * pause.length, shortest, longest);
     pause.until = now + pause.length;
     replica_->tell(replica_event::kind::hands_over, successor, {});
-    replica_->begin_hand_over(successor);
+    // An even spread of leaders is not worth a failed transaction, unless long ones have prevented it for minutes.
+    bool const can_stay = record_.voters.contains(self_.id) && !transport_.is_stopping(transport_.node());
+    replica_->begin_hand_over(successor, can_stay && pause.length < longest);
 }
 
 bool group_role::awaits_successor() const {
