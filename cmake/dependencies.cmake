@@ -28,7 +28,7 @@ macro(phantomdb_find_module name module)
     endif()
 endmacro()
 
-# Defines the imported targets that `part` (core, client, search, sql or tools) links. Sets `result` to the names of what is missing, with commas.
+# Defines the imported targets that `part` (core, client, crypto, search, sql or tools) links. Sets `result` to the names of what is missing, with commas.
 function(phantomdb_find_dependencies part result)
     set(missing "")
     if(APPLE)  # Homebrew keeps these out of the usual folders.
@@ -57,7 +57,7 @@ function(phantomdb_find_dependencies part result)
         set(phantomdb_boost_version "${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}" PARENT_SCOPE)
         phantomdb_find_module(lz4 liblz4)
         phantomdb_find_module(zstd libzstd)
-    elseif(part MATCHES "^client$")
+    elseif(part MATCHES "^(client|crypto)$")
         phantomdb_find_package(OpenSSL OpenSSL::SSL OpenSSL)
     elseif(part MATCHES "^search$")
         phantomdb_find_package(libstemmer Stemmer::Stemmer Stemmer)

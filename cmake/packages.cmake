@@ -44,6 +44,7 @@ set(CPACK_DEBIAN_SERVER_DESCRIPTION
     "The server phantomd, which speaks the protocol of PostgreSQL, its systemd\nunit, and the shell phantomsql.")
 set(CPACK_DEBIAN_SERVER_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_SERVER_PACKAGE_DEPENDS "adduser, ${time_zone_packages}")
+set(CPACK_DEBIAN_SERVER_PACKAGE_RECOMMENDS "ca-certificates, libcurl4, libjose0")  # Buckets and OAuth load them.
 set(CPACK_DEBIAN_SERVER_PACKAGE_SUGGESTS postgresql-client)
 set(CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA postinst prerm postrm)
 list(TRANSFORM CPACK_DEBIAN_SERVER_PACKAGE_CONTROL_EXTRA PREPEND "${PROJECT_SOURCE_DIR}/deploy/debian/")

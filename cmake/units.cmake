@@ -1,4 +1,4 @@
-# Generates the translation units of the libraries from the lists of .ipp files in phantomdb.ipp, sql.ipp, client.ipp and testing.ipp.
+# Generates the translation units of the libraries from the lists of .ipp files in include/phantomdb/*.ipp.
 # Included by the build; alone, it prints the units:
 #     cmake -Dgenerated_folder=FOLDER -P cmake/units.cmake
 
@@ -50,6 +50,8 @@ set(units_of_sql
     "bind_1             sql/bind/[a-l]*"
     "bind_2             sql/bind/* sql/parse/*"
     "server             server/*"
+    "access             server/access/* sql/access/*"
+    "backups            sql/backups/* net/*"
     "http               server/http/*"
     "functions_1        functions/[a-i]*"
     "functions_2        functions/*"
@@ -89,11 +91,12 @@ endfunction()
 # Writes the units to `output`/<library>/, and sets <library>_sources to them. Fails unless each .ipp file in the subfolders of `folder`
 # is compiled exactly once.
 function(phantomdb_write_units folder output)
-    set(libraries engine sql client testing)
-    set(lists phantomdb.ipp sql.ipp client.ipp testing.ipp)
+    set(libraries engine crypto sql client testing)
+    set(lists phantomdb.ipp crypto.ipp sql.ipp client.ipp testing.ipp)
     foreach(library list IN ZIP_LISTS libraries lists)
         set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${folder}/${list}")
         phantomdb_included_definitions("${folder}" ${list} files)
+        list(REMOVE_ITEM files ${lists})
         list(TRANSFORM units_of_${library} REPLACE " .*" "" OUTPUT_VARIABLE units)
         foreach(file IN LISTS files)
             if(NOT EXISTS "${folder}/${file}")
@@ -141,7 +144,7 @@ get_filename_component(generated_folder "${generated_folder}" ABSOLUTE)
 get_filename_component(library_folder "${CMAKE_CURRENT_LIST_DIR}/../include/phantomdb" ABSOLUTE)
 phantomdb_write_units("${library_folder}" "${generated_folder}")
 if(CMAKE_SCRIPT_MODE_FILE)
-    foreach(source IN LISTS engine_sources sql_sources client_sources testing_sources)
+    foreach(source IN LISTS engine_sources crypto_sources sql_sources client_sources testing_sources)
         message(STATUS "${source}")
     endforeach()
 endif()

@@ -36,6 +36,7 @@
 #include <phantomdb/database/untyped_saga.ipp>
 #include <phantomdb/database/untyped_work.ipp>
 #include <phantomdb/database/work_engine.ipp>
+#include <phantomdb/env/sealer.ipp>
 #include <phantomdb/env/worker_pool.ipp>
 #include <phantomdb/exec/group_slots.ipp>
 #include <phantomdb/exec/row_chains.ipp>
@@ -135,6 +136,7 @@
 #include <phantomdb/instance/backup.ipp>
 #include <phantomdb/instance/configuration.ipp>
 #include <phantomdb/instance/data_directory.ipp>
+#include <phantomdb/instance/encryption.ipp>
 #include <phantomdb/instance/index_packing.ipp>
 #include <phantomdb/instance/prepared_transactions.ipp>
 #include <phantomdb/instance/rule_services.ipp>

@@ -12,6 +12,8 @@
 #ifndef PHANTOMDB_SQL_IPP  // not #pragma once: a compiler may be given this file as its main one
 #define PHANTOMDB_SQL_IPP
 
+#include <phantomdb/crypto.ipp>
+
 #include <phantomdb/cluster/call_host.ipp>
 #include <phantomdb/cluster/callee.ipp>
 #include <phantomdb/cluster/caller.ipp>
@@ -161,8 +163,13 @@
 #include <phantomdb/models/onnx_model.ipp>
 #include <phantomdb/models/tree_model.ipp>
 #include <phantomdb/models/word_piece.ipp>
+#include <phantomdb/net/http_client.ipp>
+#include <phantomdb/net/tls_policy.ipp>
 #include <phantomdb/plan/fragments.ipp>
 #include <phantomdb/plan/optimizer.ipp>
+#include <phantomdb/server/access/access_control.ipp>
+#include <phantomdb/server/access/tls_facts.ipp>
+#include <phantomdb/server/access/tokens.ipp>
 #include <phantomdb/server/admission.ipp>
 #include <phantomdb/server/connection.ipp>
 #include <phantomdb/server/conversation.ipp>
@@ -192,6 +199,17 @@
 #include <phantomdb/server/span_export.ipp>
 #include <phantomdb/server/transport.ipp>
 #include <phantomdb/server/wire_sink.ipp>
+#include <phantomdb/sql/access/client_identity.ipp>
+#include <phantomdb/sql/access/rule_file.ipp>
+#include <phantomdb/sql/access/rule_matching.ipp>
+#include <phantomdb/sql/access/rules.ipp>
+#include <phantomdb/sql/backups/archives.ipp>
+#include <phantomdb/sql/backups/chunked_backup.ipp>
+#include <phantomdb/sql/backups/log_objects.ipp>
+#include <phantomdb/sql/backups/object_store.ipp>
+#include <phantomdb/sql/backups/repository.ipp>
+#include <phantomdb/sql/backups/s3_store.ipp>
+#include <phantomdb/sql/backups/service.ipp>
 #include <phantomdb/sql/bind/array.ipp>
 #include <phantomdb/sql/bind/call.ipp>
 #include <phantomdb/sql/bind/call_notation.ipp>
@@ -406,6 +424,7 @@
 #include <phantomdb/sql/monitor/node_views.ipp>
 #include <phantomdb/sql/monitor/readings.ipp>
 #include <phantomdb/sql/monitor/sampler.ipp>
+#include <phantomdb/sql/monitor/security_views.ipp>
 #include <phantomdb/sql/monitor/session_audit.ipp>
 #include <phantomdb/sql/monitor/session_views.ipp>
 #include <phantomdb/sql/monitor/session_watch.ipp>
@@ -493,6 +512,7 @@
 #include <phantomdb/sql/system/functions.ipp>
 #include <phantomdb/sql/system/information_schema.ipp>
 #include <phantomdb/sql/system/planner_statistics.ipp>
+#include <phantomdb/sql/system/security_functions.ipp>
 #include <phantomdb/sql/system/session_information.ipp>
 #include <phantomdb/sql/system/statistics.ipp>
 #include <phantomdb/sql/system/tables.ipp>

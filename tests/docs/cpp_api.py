@@ -22,7 +22,7 @@ REFERENCE = ROOT / "docs/reference"
 USER_FILES = ("README.md", "docs/start/**/*.md", "docs/guides/**/*.md", "docs/operations/**/*.md",
               "examples/**/*.[ch]pp", "tests/promises/**/*.[ch]pp")  # fmt: skip
 # These follow `phantomdb::` but are not C++: CMake targets, and items of the Rust crate that the pages name in prose.
-NOT_CPP = {"phantomdb", "search", "connect", "diesel", "Timestamp", "timestamp"}
+NOT_CPP = {"phantomdb", "search", "crypto", "connect", "diesel", "Timestamp", "timestamp"}
 
 HEADER = re.compile(r"<(phantomdb/[\w/]+\.hpp)>")
 QUALIFIED = r"\w+(?:::\w+)*"

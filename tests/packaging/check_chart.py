@@ -163,6 +163,16 @@ class Story:
             assert pod and replacement.replace("$1", pod[1]) == names["CronJob"], names
             assert re.fullmatch(cronjob_pattern, names["CronJob"]), names
 
+    def render_bucket_and_key(self) -> None:
+        step("a bucket and a key reach the nodes, and the dumps to a claim go on")
+        values = "image=x,backup.claim=backups,backup.bucket=s3://b/p?region=r,backup.credentialsSecret=s3,encryptionSecret=master"
+        manifests = {manifest["kind"]: manifest for manifest in self.reader.render("shop", [self.chart_file(), "--set", values])}
+        pod = manifests["StatefulSet"]["spec"]["template"]["spec"]
+        [node] = pod["containers"]
+        assert {"--archive=s3://b/p?region=r", "--key-file=/etc/phantomdb/key/key"} <= set(node["args"]) and "--no-archive" not in node["args"]
+        assert node["envFrom"] == [{"secretRef": {"name": "s3"}}] and "CronJob" in manifests
+        assert pod["volumes"][0]["secret"]["secretName"] == "master" and node["volumeMounts"][-1]["name"] == pod["volumes"][0]["name"]
+
     def grow(self) -> None:
         step("a fourth node joins")
         self.reader.shell(f"helm upgrade phantomdb {self.chart_file()} --reuse-values --set replicas=4")
@@ -212,6 +222,7 @@ def chart(folders: Folders, image: pathlib.Path | None = None) -> None:
         story.fail_to_upgrade()
         file = story.back_up()
         story.match_backup_alert()
+        story.render_bucket_and_key()
         story.grow()
         story.restore(file)
     except AssertionError:

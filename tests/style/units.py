@@ -24,7 +24,7 @@ def includes(*files: str) -> str:
 def generate(engine: list[str], sql: list[str], others: dict[str, str] | None = None) -> tuple[list[list[str]], str]:
     """Returns the files of each unit and the errors, for a library with these lists and these other contents of files."""
     contents = dict.fromkeys(engine + sql, "") | (others or {})
-    contents |= {"phantomdb.ipp": includes(*engine), "sql.ipp": includes(*sql), "client.ipp": "", "testing.ipp": ""}
+    contents |= {"phantomdb.ipp": includes(*engine), "sql.ipp": includes(*sql), "client.ipp": "", "crypto.ipp": "", "testing.ipp": ""}
     with tempfile.TemporaryDirectory() as root:
         for name, text in contents.items():
             path = pathlib.Path(root, "include/phantomdb", name)

@@ -29,7 +29,7 @@ TEST_CASE("any allocation fails, once or for ever: no crash, and nothing acknowl
     torture_options options;
     options.stride = 1499;
     for (workload const& work : workloads(1)) {
-        for (subject const& what : subjects()) all += fail_allocations(what, work, options);
+        for (subject const& what : subjects_for(work.name)) all += fail_allocations(what, work, options);
     }
     for (failure const& f : all.failures)
         UNSCOPED_INFO(f.torture << " of " << f.subject << ", " << f.workload << ", --only " << f.place << ": "

@@ -47,7 +47,7 @@ TEST_CASE("the power is cut everywhere, in recovery too: whole acknowledged comm
     options.subsets = 20;
     options.recovery_every = 24;
     for (workload const& work : workloads(1)) {
-        for (subject const& what : subjects()) all += cut_power(what, work, options);
+        for (subject const& what : subjects_for(work.name)) all += cut_power(what, work, options);
     }
     expect_clean(all);
     CHECK(all.images >= 5000);
@@ -59,7 +59,7 @@ TEST_CASE("any call fails, once or for ever: clean errors, and nothing acknowled
     torture_options options;
     options.stride = 257;
     for (workload const& work : workloads(1)) {
-        for (subject const& what : subjects()) all += fail_calls(what, work, options);
+        for (subject const& what : subjects_for(work.name)) all += fail_calls(what, work, options);
     }
     expect_clean(all);
     CHECK(all.images >= 1000);
@@ -70,7 +70,7 @@ TEST_CASE("a full disk refuses, and takes writes again when it has room") {
     torture_options options;
     options.stride = 37;
     for (workload const& work : workloads(1)) {
-        for (subject const& what : subjects()) all += fill_disk(what, work, options);
+        for (subject const& what : subjects_for(work.name)) all += fill_disk(what, work, options);
     }
     expect_clean(all);
     CHECK(all.images >= 500);
@@ -81,8 +81,36 @@ TEST_CASE("a flipped bit is noticed or harmless") {
     torture_options options;
     options.flips = 25;
     for (workload const& work : workloads(1)) {
-        for (subject const& what : subjects()) all += flip_bits(what, work, options);
+        for (subject const& what : subjects_for(work.name)) all += flip_bits(what, work, options);
     }
     expect_clean(all);
     CHECK(all.detected >= 1000);
+}
+
+TEST_CASE("no write of an encrypted database has planted text, through power cuts and rotations") {
+    std::string const planted = "planted text";
+    for (std::string const name : {"spilling", "encrypted"}) {
+        sim::environment world = workload_run::fresh_world(1);
+        std::set<std::string> leaking;
+        for (std::uint64_t life = 0; life < 6; ++life) {
+            sim::machine& machine = world.machine();
+            machine.on_change = [&](sim::call const& call) {
+                if (call.kind != sim::call_kind::write) return;
+                if (machine.contents(call.path).text(call.offset, call.size).find(planted) != std::string::npos)
+                    leaking.insert(env::parent(call.path));
+            };
+            auto const db = find_subject(name)->open(world);
+            for (std::size_t i = 0; i < 24; ++i) {
+                std::string const key = planted + std::to_string(100 * life + i);
+                db->commit({{change::kind::put, key, planted + std::string(i * 997, 'x')},
+                            {change::kind::put, key + '+', planted}},
+                           {});
+                if (i % 7 == 3) db->checkpoint(), db->maintain();
+            }
+            CHECK(db->get(planted + "0") == planted);
+            world = world.power_cut(life);
+        }
+        // The plain database shows that the WAL, the spill files and all three engines were written.
+        CHECK(leaking.size() == (name == "encrypted" ? 0 : 5));
+    }
 }

@@ -3,7 +3,9 @@
 
 #include "columnar_database.hpp"
 #include "database.hpp"
+#include "encrypted_database.hpp"
 
+#include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/storage/engines.hpp>
 #include <phantomdb/storage/memory_store.hpp>
 
@@ -26,8 +28,17 @@ inline std::vector<subject> const& subjects() {
         subject_of<store_database<storage::lsm_store<environment>>>("lsm"),
         subject_of<columnar_database>("columnar"),
         subject_of<log_database<>>("log"),
+        subject_of<encrypted_database>("encrypted"),
     };
     return all;
+}
+
+/// Returns the subjects of the short form. Rotating keys is slow, so "encrypted" gets only about a fifth of the workloads.
+inline std::vector<subject> subjects_for(std::string_view workload_name) {
+    std::vector<subject> chosen = subjects();
+    if (codec::crc32c(workload_name) % 5 != 0)
+        std::erase_if(chosen, [](subject const& what) { return what.name == "encrypted"; });
+    return chosen;
 }
 
 inline subject const* find_subject(std::string_view name) {

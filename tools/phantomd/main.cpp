@@ -3,8 +3,8 @@
 #include <phantomdb/cluster/options.hpp>
 #include <phantomdb/env/address.hpp>
 #include <phantomdb/env/paths.hpp>
-#include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/configuration.hpp>
+#include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/models/onnx_session.hpp>
 #include <phantomdb/server/background_log.hpp>
 #include <phantomdb/server/faults.hpp>
@@ -14,12 +14,15 @@
 #include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/server/node_setup.hpp>
 #include <phantomdb/server/started_cluster.hpp>
+#include <phantomdb/sql/backups/archives.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 #include <phantomdb/sql/shards/cluster_starter.hpp>
+#include <phantomdb/sql/tls_settings.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
 
 #include "first_password.hpp"
 #include "heap_trimmer.hpp"
+#include "key_options.hpp"
 #include "maintenance.hpp"
 #include "ping.hpp"
 #include "platform.hpp"
@@ -55,7 +58,8 @@ using server::log_level;
 
 struct command_line {
     std::filesystem::path data, port_file, tls_certificate, tls_key, first_password_file;
-    std::string backup, restore, check, since, archive, until;
+    std::string backup, restore, check, since, archive, until, encrypt;
+    master_key key;
     bool ends_archiving = false;
     server::listener_options listening;
     std::optional<std::vector<std::string>> listen;  ///< what is not said here is in the configuration
@@ -85,6 +89,7 @@ constexpr char const* first_help = R"help(Example: start one server, then connec
 Serves a PhantomDB data directory over PostgreSQL's protocol.)help";
 
 constexpr char const* more_help = R"help(
+If the data directory has a pg_hba.conf, that file decides who may connect. Otherwise:
 Local clients (loopback and Unix socket) are trusted until a role has a password, and local superusers until a superuser
 has one. From then on, and always for clients from other machines, SCRAM-SHA-256 is required. The first password comes
 from --first-password-file or the variable PHANTOMDB_FIRST_PASSWORD; or set it before the server starts, or over a local
@@ -99,7 +104,7 @@ A cluster of three nodes, each with its own data directory; clients may connect 
   phantomd -D n1 --node-id 1 --peers 1=h1:7000,2=h2:7000,3=h3:7000 ...
 
 Signals: on SIGTERM or SIGINT, /ready returns 503, the --drain time passes, a leader transfers its leadership, all
-sessions end and the server stops. A second signal skips the wait. SIGHUP reloads the configuration files.
+sessions end and the server stops. A second signal skips the wait. SIGHUP reloads settings, rules and certificates.
 With NOTIFY_SOCKET set, systemd is notified when clients can connect and when the server stops.
 Exit status: 0 after a clean stop, 1 if the server could not start or stop (see standard error).
 --backup and --restore: 0 on success, 1 on failure.
@@ -187,21 +192,22 @@ void describe(CLI::App& app, command_line& line) {
     app.add_option("--data,-D", line.data, "data directory; created if it does not exist");
     auto* backup = app.add_option("--backup", line.backup,
                                   "back up the data directory to this file, which must not exist, and exit");
-    auto* restore = app.add_option("--restore", line.restore,
-                                   "create the data directory from this backup, and exit; with --node-id and --peers, "
-                                   "for the first node of a new cluster");
+    auto* restore = app.add_option(
+        "--restore", line.restore,
+        "create the data directory from this backup file or archive URL, and exit; with --node-id and --peers, "
+        "for the first node of a new cluster");
     auto* check = app.add_option("--check", line.check, "check the integrity of this data directory, and exit");
     auto const not_empty = [](std::string const& said) { return said.empty() ? "must not be empty" : ""; };
     app.add_option("--since", line.since, "write only what has changed since this earlier backup")->needs(backup);
-    auto* archived = app.add_option(
-        "--archive", line.archive,
-        "archive all commits to this directory from now on; with --restore: replay the commits archived there");
+    auto* archived = app.add_option("--archive", line.archive,
+                                    "archive all commits to this directory, s3:// URL or file:// URL from now on; with "
+                                    "--restore: replay the commits archived there");
     archived->check(not_empty)->excludes(backup)->excludes(check);
     app.add_flag("--no-archive", line.ends_archiving, "stop copying commits to an archive")
         ->excludes(archived, backup, restore, check);
     app.add_option("--until", line.until, "do not restore commits after this time, for example '2026-03-01 14:30+01'")
         ->check(not_empty)
-        ->needs(restore, archived);
+        ->needs(restore);
     backup->excludes(restore);
     check->excludes(backup)->excludes(restore);
     app.add_option_function<std::vector<std::string>>(
@@ -245,6 +251,11 @@ void describe(CLI::App& app, command_line& line) {
         "acknowledge commits before they are on disk (a crash may lose the last ones)");
     app.add_option("--set,-c", line.settings,
                    "NAME=VALUE: a setting, which overrides phantomdb.conf in the data directory; may be repeated");
+    add_key_options(app, line.key);
+    app.add_option("--encrypt", line.encrypt, "create the data directory as an encrypted copy of this one, and exit")
+        ->check(not_empty)
+        ->excludes(backup, restore, check)
+        ->group("Encryption");
     describe_http(app, line);
     describe_faults(app, line);
     for (cluster::cluster_option const& option : cluster::cluster_option_table) {
@@ -268,6 +279,10 @@ std::map<std::string, std::string> settings_of(command_line const& line) {
         made[said.substr(0, equal)] = said.substr(equal + 1);
     }
     return made;
+}
+
+net::tls_policy tls_policy_of(command_line const& line) {
+    return sql::tls_policy_of(sql::configuration(line.data.string(), settings_of(line)));
 }
 
 /// Where to listen, and for how many: as options say, or else the configuration.
@@ -531,7 +546,8 @@ int serve(command_line& line, server::event_log& log) {
 void warn_of_unused_options(CLI::App const& app, std::string_view task, std::set<std::string> const& used) {
     for (CLI::Option const* const option : app.get_options()) {
         std::string const name = option->get_name();
-        bool const is_used = name == task || used.contains(name) || used.contains(option->get_group());
+        bool const is_used = name == task || option->get_group() == "Encryption" || used.contains(name) ||
+                             used.contains(option->get_group());
         if (option->count() > 0 && !is_used)
             std::cerr << "phantomd: warning: " << name << " has no effect with " << task << '\n';
     }
@@ -554,7 +570,7 @@ int main(int argument_count, char* arguments[]) {
         return ping(line.ping->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *line.ping);
     if (!line.check.empty()) {
         warn_of_unused_options(app, "--check", {});
-        return check(line.check);
+        return check(line.check, line.key);
     }
     if (line.data.empty()) {
         std::cerr << "phantomd: --data is required\nRun with --help for more information.\n";
@@ -562,16 +578,25 @@ int main(int argument_count, char* arguments[]) {
     }
     if (!line.backup.empty()) {
         warn_of_unused_options(app, "--backup", {"--data", "--since"});
-        return backup(line.data, line.backup, line.since);
+        return backup(line.data, line.backup, line.since, line.key);
+    }
+    if (!line.encrypt.empty()) {
+        warn_of_unused_options(app, "--encrypt", {"--data"});
+        return encrypt_copy(line.encrypt, line.data, line.key);
     }
     if (!line.restore.empty()) {
-        warn_of_unused_options(app, "--restore", {"--data", "--archive", "--until", "Cluster"});
-        return restore(line.restore, line.data, line.archive, line.until, line.cluster);
+        warn_of_unused_options(
+            app, "--restore",
+            {"--data", "--archive", "--until", "Cluster", log_archive::is_url(line.restore) ? "--set" : "--data"});
+        return restore(line.restore, line.data, line.archive, line.until, line.cluster, line.key,
+                       [&] { return tls_policy_of(line); });
     }
     server::event_log log(line.format, line.level);
     try {
+        auto const keys = encryption::unlock(line.data.string(), line.key.get());
         if (line.ends_archiving || !line.archive.empty())
-            log_archive::choose_for_server(line.data.string(), line.archive, cluster_of(line).has_value());
+            sql::backups::choose_archive(line.data.string(), line.archive, tls_policy_of(line),
+                                         cluster_of(line).has_value());
         return serve(line, log);
     } catch (error const& failure) {
         log.write(log_level::error, "failed",

@@ -2,6 +2,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/cluster/first_node.hpp>
+#include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/shards/founding.hpp>
 #include <phantomdb/value/named_time_zone.hpp>
@@ -94,6 +95,11 @@ void tell_done(std::string_view what, sql::backup_facts const& facts) {
     }
 }
 
+/// A mistyped path must not become a new encrypted directory.
+std::shared_ptr<env::key_ring> unlock_existing(std::filesystem::path const& data, master_key const& key) {
+    return std::filesystem::exists(data / "store") ? encryption::unlock(data.string(), key.get()) : nullptr;
+}
+
 recovery_target target_of(std::string const& archive, std::string const& until) {
     if (until.empty()) return {archive};
     format_settings formats;
@@ -111,9 +117,11 @@ recovery_target target_of(std::string const& archive, std::string const& until) 
 
 }  // namespace
 
-int backup(std::filesystem::path const& data, std::string const& file, std::string const& since) {
+int backup(std::filesystem::path const& data, std::string const& file, std::string const& since,
+           master_key const& key) {
     return guarded(1, "To back up a running server, use: psql -c \"select phantomdb_backup('/path/file')\"",
                    [&](progress_line& progress) {
+                       auto const keys = unlock_existing(data, key);
                        auto const facts = sql::backup_directory(data, file, progress.reporter(), since);
                        progress.clear();
                        tell_done("backup written and verified", facts);
@@ -122,14 +130,18 @@ int backup(std::filesystem::path const& data, std::string const& file, std::stri
 }
 
 int restore(std::string const& file, std::filesystem::path const& data, std::string const& archive,
-            std::string const& until, cluster::cluster_words const& node) {
+            std::string const& until, cluster::cluster_words const& node, master_key const& key,
+            phantomdb::function_ref<phantomdb::net::tls_policy()> policy) {
     return guarded(1, "", [&](progress_line& progress) {
         auto const first = cluster::read_cluster_options(node);
         if (first) cluster::require_first_node(*first);
-        auto const facts = sql::restore_directory(file, data, progress.reporter(), target_of(archive, until));
+        recovery_target target = target_of(archive, until);
+        target.key = key;
+        auto const facts = sql::restore_directory(file, data, progress.reporter(), target, policy());
         progress.clear();
         tell_done("restored and verified", facts);
         if (!first) return 0;
+        auto const keys = unlock_existing(data, key);
         sql::convert_to_first_node(data.string(), *first);
         std::cerr << "the directory belongs to node " << first->node << " of the new cluster \"" << first->name
                   << "\"; start it with the same cluster options, and the other nodes with empty directories\n";
@@ -137,9 +149,25 @@ int restore(std::string const& file, std::filesystem::path const& data, std::str
     });
 }
 
-int check(std::filesystem::path const& data) {
+int encrypt_copy(std::string const& source, std::filesystem::path const& data, master_key const& key) {
+    return guarded(1, "Stop the server first.", [&](progress_line& progress) {
+        if (!key)
+            throw error(errc::invalid_parameter_value,
+                        "--encrypt needs --key-file, --key-command or --passphrase-file");
+        auto const facts = sql::encrypt_directory(source, data, *key, progress.reporter());
+        progress.clear();
+        tell_done("encrypted and verified", facts);
+        std::cerr << "of your own files, only configuration, certificates and dictionaries were copied\n";
+        std::cerr
+            << "the new directory has no archive yet; erase the old one and its backups once you no longer need them\n";
+        return 0;
+    });
+}
+
+int check(std::filesystem::path const& data, master_key const& key) {
     return guarded(2, "To check a running server, use: psql -c \"select * from phantomdb_check()\"",
                    [&](progress_line& progress) {
+                       auto const keys = unlock_existing(data, key);
                        sql::check_report report;
                        report.progress = progress.reporter();
                        report.on_problem = [&](std::string const& object, std::string const& problem) {

@@ -2,6 +2,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/env/sockets.hpp>
+#include <phantomdb/net/tls_policy.hpp>
 #include <phantomdb/sql/replication/subscriber.hpp>
 
 #include <libpq-fe.h>
@@ -48,12 +49,13 @@ private:
 class publisher_connection {
 public:
     /// Throws 08001.
-    explicit publisher_connection(sql::subscription const& wanted) {
+    publisher_connection(sql::subscription const& wanted, bool requires_post_quantum) {
         std::string const application = "subscription " + wanted.definition.name;
         // What stands before dbname, the user's string can replace.
         char const* const keywords[] = {"connect_timeout", "application_name", "dbname", "client_encoding", nullptr};
         char const* const values[] = {"5", application.c_str(), wanted.definition.connection.c_str(), "UTF8", nullptr};
-        connection_.reset(PQconnectdbParams(keywords, values, 1));
+        connection_.reset((requires_post_quantum ? PQconnectStartParams : PQconnectdbParams)(keywords, values, 1));
+        if (requires_post_quantum) connect_post_quantum();
         if (PQstatus(connection_.get()) != CONNECTION_OK) fail("08001", "could not connect to the publisher");
         PQsetNoticeProcessor(connection_.get(), [](void*, char const*) {}, nullptr);
         PQsetnonblocking(connection_.get(), 1);
@@ -103,6 +105,20 @@ private:
         return error(sqlstate{"08004"}, "the publisher says: " + field(PG_DIAG_MESSAGE_PRIMARY))
             .with_hint(lacks_function ? "The publisher must run this version of PhantomDB or a later one."
                                       : field(PG_DIAG_MESSAGE_HINT));
+    }
+
+    /// libpq cannot be told which key exchanges to offer, so this checks the connection before a password is sent.
+    void connect_post_quantum() {
+        PGconn* const link = connection_.get();
+        for (auto state = PGRES_POLLING_WRITING; state != PGRES_POLLING_OK && PQstatus(link) != CONNECTION_BAD;
+             state = PQconnectPoll(link)) {
+            if (PQstatus(link) == CONNECTION_AWAITING_RESPONSE && *PQhost(link) != '/' &&
+                !net::is_post_quantum(net::negotiated_group(static_cast<ssl_st*>(PQsslStruct(link, "OpenSSL")))))
+                throw error(sqlstate{"08001"}, "the connection to the publisher has no post-quantum key exchange");
+            if (!env::wait_for_sockets(
+                    5s, {PQsocket(link), state == PGRES_POLLING_READING, state != PGRES_POLLING_READING}))
+                throw error(sqlstate{"08001"}, "could not connect to the publisher in time");
+        }
     }
 
     [[noreturn]] void fail(char const (&code)[6], std::string const& what) const {
@@ -155,7 +171,7 @@ private:
             std::lock_guard const hold(mutex_);
             subscriber_.emplace(data_, wanted_);
         }
-        publisher_connection publisher(wanted_);
+        publisher_connection publisher(wanted_, data_.setting("phantomdb.require_post_quantum") == "on");
         while (!stop_.is_raised()) {
             subscriber_->apply(publisher.ask(subscriber_->request(), stop_));
             pause_ = first_pause;

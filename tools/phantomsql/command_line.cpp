@@ -11,6 +11,8 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/formats/path_patterns.hpp>
 
+#include "../phantomd/key_options.hpp"
+
 #include <CLI/CLI.hpp>
 
 #include <filesystem>
@@ -157,6 +159,7 @@ std::optional<int> read_command_line(int argc, char** argv, invocation& asked) {
     auto const* const host = app.add_option("-h,--host", given.host, "host of the server, as in psql")->expected(0, 1);
     app.add_option("-p,--port", given.port, "port of the server");
     app.add_option("-U,--username", given.user, "role to log in as");
+    add_key_options(app, asked.key);
     app.add_option("-c,--command", given.commands, "run a statement or \\command and exit; may be repeated")
         ->take_all();
     app.add_option("-f,--file", given.files, "run a file and exit; may be repeated, - is the standard input")

@@ -1,6 +1,8 @@
 /// @file Defines `invocation`: what the command line asks for.
 #pragma once
 
+#include <phantomdb/env/key_ring.hpp>
+
 #include "address.hpp"
 #include "file_endings.hpp"
 #include "printer.hpp"
@@ -18,6 +20,7 @@ struct invocation {
     std::optional<binary_format> binary_output;
     std::vector<std::string> data_files, import_options, administration, variables;
     std::string table, output, header_namespace = "production";
+    std::shared_ptr<phantomdb::key_source const> key;
     double watch_seconds = 0;
     bool quiet = false, stop_on_error = false, dump = false, with_privileges = false, facts = false, structs = false;
 

@@ -1,5 +1,7 @@
 // phantomsql: the shell of PhantomDB. docs/guides/shell.md is its manual.
 
+#include <phantomdb/instance/encryption.hpp>
+
 #include "administration.hpp"
 #include "command_line.hpp"
 #include "commands.hpp"
@@ -106,6 +108,17 @@ outcome carry_out(shell& sh, invocation const& asked) {
     return sh.result();
 }
 
+std::shared_ptr<phantomdb::env::key_ring> unlock_directory(invocation const& asked) {
+    if (!asked.key) return nullptr;
+    if (!asked.database || asked.database->is_server)
+        throw report{"FATAL", "22023", "a key is only for a data directory", {}, {}, {}};
+    try {
+        return phantomdb::encryption::unlock(asked.database->where, asked.key.get());
+    } catch (phantomdb::error const& failure) {
+        throw report_of(failure);
+    }
+}
+
 outcome open_and_run(invocation const& asked) {
     auto const& where = asked.database;
     bool const only_looks = asked.writes_header() || !asked.administration.empty();
@@ -117,6 +130,7 @@ outcome open_and_run(invocation const& asked) {
     }
     bool const is_interactive =
         platform::is_terminal(0) && platform::is_terminal(1) && !only_looks && !asked.dump && !asked.has_script();
+    auto const keys = unlock_directory(asked);
     auto to = !where             ? open_in_memory()
               : where->is_server ? connect_to_server(where->where)
                                  : open_directory(*where, is_interactive, asked.dump || asked.writes_header());

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/frame.hpp>
 #include <phantomdb/env/native.hpp>
+#include <phantomdb/storage/sealed_file.hpp>
 
 #include <condition_variable>
 #include <deque>
@@ -50,7 +51,7 @@ private:
         node_id from = raft::nobody;
         std::uint64_t bytes = 0;
         std::uint32_t checksum = 0;
-        std::optional<env::native::file_type> file;
+        std::optional<storage::sealed_file_writer<env::native::file_type>> file;
     };
 
     void run_sending();

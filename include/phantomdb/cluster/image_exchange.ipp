@@ -65,7 +65,10 @@ void image_exchange::run_sending() {
 /// Goes on from wherever the receiver says, so a connection that breaks costs little.
 bool image_exchange::send_one(sending const& what) {
     constexpr auto patience = std::chrono::seconds(5);
-    auto const file = environment_.open(std::string(what.image->data.view()), env::open_mode::read);
+    // The connection protects the bytes on their way, and the receiver stores them with its own keys.
+    std::string const path(what.image->data.view());
+    storage::sealed_file_reader file(environment_.open(path, env::open_mode::read), path,
+                                     storage::key_source_of(path).get());
     std::uint64_t const total = file.size();
     std::uint64_t sent = 0, there = 0;
     std::uint32_t checksum = 0;
@@ -176,7 +179,8 @@ void image_exchange::receive(image_piece& piece) {
         }
         incoming_ = {};
         incoming_.id = piece.id, incoming_.from = piece.from;
-        incoming_.file.emplace(environment_.open(path_of(piece.id), env::open_mode::create));
+        incoming_.file.emplace(environment_.open(path_of(piece.id), env::open_mode::create),
+                               env::keys_of(folder_).get());
     }
     auto reply = reply_to(piece);
     bool const fits = piece.offset == incoming_.bytes;
@@ -185,7 +189,7 @@ void image_exchange::receive(image_piece& piece) {
         if (checksum != piece.crc32c) {
             throw error(errc::data_corrupted, "a chunk of the snapshot arrived damaged");
         }
-        incoming_.file->write_at(piece.offset, piece.bytes);
+        incoming_.file->append(piece.bytes);
         incoming_.checksum = checksum;
         incoming_.bytes += piece.bytes.size();
     } else if (piece.offset > incoming_.bytes) {
@@ -194,7 +198,7 @@ void image_exchange::receive(image_piece& piece) {
     reply.next_offset = incoming_.bytes;
     if (!fits || !piece.last) return void(back_.send_reply(std::move(reply)));
 
-    incoming_.file->sync();
+    incoming_.file->finish();
     incoming_.file.reset();
     std::string const path = path_of(piece.id);
     auto const facts = storage::verify_image(environment_, path);

@@ -193,12 +193,16 @@ public:
     node_id id() const;
     /// To `state_machine::hear_call` of another node. It may get lost. `needed`: what that node waits to have applied because of it.
     void send_call(node_id to, std::string bytes, raft::log_index needed);
+    /// Reads the certificates again. A failure goes to the log.
+    void reload_tls(net::tls_policy const& policy);
     /// For the log of the server.
     void tell_trouble(std::string text) const;
     /// False where the node that leads is known to be of a version that takes no calls.
     bool leader_takes_calls() const;
     /// Returns whether the leader is known to take the calls of cluster/groups/messages.hpp.
     bool leader_takes_group_calls() const;
+    /// Returns whether the leader is known not to take them.
+    bool leader_lacks_group_calls() const;
     std::shared_ptr<log_times> const& times() const { return times_; }
     /// The number of a connected node that speaks an older protocol; nobody where there is none.
     node_id outdated_node() const;

@@ -227,8 +227,19 @@ bool replica::leader_takes_calls() const {
     std::uint32_t const protocol = root_role_of(*state_).network().protocol_of(state_->followed());
     return protocol == 0 || protocol >= first_protocol_with_calls;
 }
+bool replica::leader_lacks_group_calls() const {
+    std::uint32_t const protocol = root_role_of(*state_).network().protocol_of(state_->followed());
+    return protocol != 0 && protocol < first_protocol_with_groups;
+}
 bool replica::leader_takes_group_calls() const {
     return root_role_of(*state_).network().protocol_of(state_->followed()) >= first_protocol_with_groups;
+}
+void replica::reload_tls(net::tls_policy const& policy) {
+    try {
+        root_role_of(*state_).network().reload_tls(policy);
+    } catch (error const& failure) {
+        tell_trouble("the node's certificates were not reloaded: " + failure.message);
+    }
 }
 std::uint16_t replica::port() const { return root_role_of(*state_).network().port(); }
 

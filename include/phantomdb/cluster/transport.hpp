@@ -15,6 +15,7 @@
 #pragma once
 
 #include <phantomdb/cluster/frame.hpp>
+#include <phantomdb/net/tls_policy.hpp>
 
 #include <chrono>
 #include <cstddef>
@@ -30,11 +31,12 @@
 
 namespace phantomdb::cluster {
 
-/// Files (PEM) for TLS between nodes. Read once, when the transport is made.
+/// Files (PEM) for TLS between nodes. They are read when the transport is made, and by `reload_tls`.
 struct tls_files {
     std::filesystem::path authority;    ///< certificates of those who sign nodes' certificates
     std::filesystem::path certificate;  ///< this node's, with what lies between it and the authority
     std::filesystem::path key;
+    net::tls_policy policy{};
 };
 
 struct transport_options {
@@ -145,6 +147,9 @@ public:
 
     /// Disconnects the peers whose protocol has no Raft groups, and refuses them from now on.
     void require_groups();
+
+    /// Reads the TLS files again, for later connections. If it throws, the earlier ones stay in use.
+    void reload_tls(net::tls_policy const& policy);
 
     /// Finds out who is at an address, however long it takes; `met` is told. 22023 for what is no address.
     void ask(std::string const& address);

@@ -403,6 +403,17 @@ bool transport::send(std::vector<group_raft_message> messages) { return state_->
 bool transport::send(group_image_piece piece) { return state_->send(std::span(&piece, 1)); }
 bool transport::send(group_image_reply reply) { return state_->send(std::span(&reply, 1)); }
 
+void transport::reload_tls(net::tls_policy const& policy) {
+    if (!state_->encrypts()) return;
+    tls_files files = *state_->options.tls;
+    files.policy = policy;
+    auto const context = std::make_shared<asio::ssl::context>(asio::ssl::context::tls);
+    ::SSL_CTX_set_default_passwd_cb(context->native_handle(),
+                                    [](char*, int, int, void*) { return 0; });  // It must not prompt.
+    links::load_tls(*context, files);
+    asio::post(state_->loop, [state = state_.get(), context] { state->tls = std::move(*context); });
+}
+
 void transport::require_groups() {
     if (state_->oldest_protocol.exchange(first_protocol_with_groups) == first_protocol_with_groups) return;
     asio::post(state_->loop, [state = state_.get()] { state->disconnect_peers_without_groups(); });

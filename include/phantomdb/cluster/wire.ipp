@@ -52,6 +52,7 @@ void load_tls(asio::ssl::context& context, tls_files const& files) {
     ::SSL_CTX_set_min_proto_version(context.native_handle(), TLS1_3_VERSION);
     ::SSL_CTX_set_session_cache_mode(context.native_handle(), SSL_SESS_CACHE_OFF);
     context.set_verify_mode(asio::ssl::verify_peer | asio::ssl::verify_fail_if_no_peer_cert);
+    files.policy.apply_to(context.native_handle());
     load(files.authority, "authority", [&](error_code& e) { context.load_verify_file(files.authority.string(), e); });
     load(files.certificate, "certificate",
          [&](error_code& e) { context.use_certificate_chain_file(files.certificate.string(), e); });

@@ -4,9 +4,12 @@
 #include <phantomdb/base/chrono_shape.hpp>
 
 #include <cstddef>
+#include <memory>
 #include <string>
 
 namespace phantomdb {
+
+class key_source;  // <phantomdb/crypto.hpp>
 
 /// Behaves as a `bool` that starts as true, and remembers whether the program has set it.
 class migrate_option {
@@ -67,6 +70,8 @@ struct open_options {
     std::size_t async_threads = 10;  ///< The largest number of asynchronous calls that run at once.
     client_options client{};
     node_options cluster{};
+    /// The master key of an encrypted directory, such as `pdb::key_file(path)`. With it, a new directory is encrypted.
+    std::shared_ptr<key_source const> key{};
 };
 
 namespace detail {

@@ -11,6 +11,7 @@
 #include <phantomdb/database/untyped_database.hpp>
 #include <phantomdb/database/work_engine.hpp>
 #include <phantomdb/env/per_thread.hpp>
+#include <phantomdb/instance/encryption.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -160,6 +161,9 @@ untyped_database::untyped_database(std::shared_ptr<data_directory> directory, op
 untyped_database untyped_database::open(std::string const& location, open_options const& options,
                                         array_view<table_shape const*> shapes) {
     bool const is_url = location.starts_with("postgresql:/") || location.starts_with("postgres:/");
+    if (is_url && options.key)
+        throw error(errc::invalid_parameter_value, "the option `key` is for a directory, and a server has its own key");
+    auto const keys = options.key ? encryption::unlock(location, options.key.get()) : nullptr;
     if (options.cluster.is_requested()) {
         if (is_url) detail::refuse_cluster_options();
         if (detail::open_cluster_node == nullptr) {

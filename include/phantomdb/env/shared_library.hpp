@@ -27,13 +27,14 @@ inline void set_default_variable(char const* name, char const* text) {
 class shared_library {
 public:
     /// Loads the file that the environment variable names, or else `name` from the system's search path.
-    shared_library(std::string const& name, char const* variable) : variable_(variable) {
+    /// `abi` is the number in the name of a library whose plain name comes only with its headers.
+    shared_library(std::string const& name, char const* variable, std::string const& abi = {}) : variable_(variable) {
         char const* const chosen = std::getenv(variable);
-        path_ = chosen != nullptr && *chosen != '\0' ? chosen : file_name(name);
+        path_ = chosen != nullptr && *chosen != '\0' ? chosen : file_name(name, abi);
 #if defined(_WIN32)
         constexpr win32::dword trusted_folders = 0x1000;  // These exclude the working directory.
         std::wstring const wide =
-            path_ == file_name(name) ? std::wstring(path_.begin(), path_.end()) : detail::system_name(path_);
+            path_ == file_name(name, abi) ? std::wstring(path_.begin(), path_.end()) : detail::system_name(path_);
         handle_ = win32::load_library(wide.c_str(), nullptr, trusted_folders);
         if (handle_ == nullptr) refuse("error " + std::to_string(win32::last_error()));
 #else
@@ -59,13 +60,13 @@ public:
     }
 
 private:
-    static std::string file_name(std::string const& name) {
+    static std::string file_name(std::string const& name, std::string const& abi) {
 #if defined(_WIN32)
-        return name + ".dll";
+        return (abi.empty() ? "" : "lib") + name + ".dll";
 #elif defined(__APPLE__)
-        return "lib" + name + ".dylib";
+        return "lib" + name + (abi.empty() ? "" : '.' + abi) + ".dylib";
 #else
-        return "lib" + name + ".so";
+        return "lib" + name + ".so" + (abi.empty() ? "" : '.' + abi);
 #endif
     }
 

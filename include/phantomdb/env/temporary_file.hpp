@@ -3,6 +3,7 @@
 
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/env/paths.hpp>
+#include <phantomdb/env/sealer.hpp>
 
 #if !defined(_WIN32)
 #include <sys/mman.h>
@@ -51,6 +52,7 @@ class temporary_file {
 public:
     /// Creates the file in the `temporary_directory`. Returns nothing if that fails.
     static std::optional<temporary_file> create() {
+        if (has_unlocked_directories()) return std::nullopt;  // A mapped file cannot be encrypted.
 #if defined(_WIN32)
         std::uint64_t number = 0;
         native().fill_random({reinterpret_cast<char*>(&number), sizeof number});

@@ -11,52 +11,55 @@
 
 namespace phantomdb::sql {
 
-namespace {
-
-/// For the view `phantom.backups`.
 void list_backup(mvcc::local_shard& shard, std::string const& file, std::string const& kind,
-                 storage::image_facts const& facts) {
+                 storage::image_facts const& facts, std::int64_t finished_us) {
     std::string line = "{\"file\":";
-    append_json_string(line, env::absolute_path(file));
+    append_json_string(line, file);
     line += ",\"kind\":\"" + kind + "\",\"bytes\":" + std::to_string(facts.bytes) +
-            ",\"position\":" + std::to_string(facts.lsn) +
-            ",\"finished\":" + std::to_string(log_archive::now().time_since_epoch().count()) + "}\n";
+            ",\"position\":" + std::to_string(facts.lsn) + ",\"finished\":" + std::to_string(finished_us) + "}\n";
     try {
         auto list = shard.environment().open(env::join(shard.directory(), "backups.jsonl"), env::open_mode::write);
-        list.write_at(list.size(), line);
+        std::string last(std::min<std::uint64_t>(list.size(), line.size()), '\0');
+        list.read_at(list.size() - last.size(), last);
+        if (last != line) list.write_at(list.size(), line);
     } catch (error const&) {  // a directory on a full disk must still be able to have a backup
     }
 }
 
-void mark_backup_in_log(mvcc::local_shard& shard, storage::image_facts const& facts) {
+storage::lsn_type mark_backup_in_log(mvcc::local_shard& shard, storage::image_facts const& facts) {
     mvcc::commit_request request;
     request.batch = log_archive::backup_mark(facts);
     try {
-        shard.commit(std::move(request));
+        return shard.commit(std::move(request));
     } catch (error& failure) {
         failure.message = "the backup is complete, but the archive cannot continue it: " + failure.message;
         throw;
     }
 }
 
-}  // namespace
+storage::database_snapshot backup_snapshot(mvcc::local_shard& shard) {
+    storage::database_snapshot content;
+    mvcc::take_consistent_snapshot([&] { return content = shard.newest(); });
+    if (mvcc::group_rows const* const groups = mvcc::group_rows::of(content))
+        content = groups->as_single_store(content);
+    return content;
+}
 
 backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, step_progress const& progress,
                           std::string const& since) {
     auto& environment = shard.environment();
     refuse_existing(environment, file);
+    auto const ring = env::keys_of(shard.directory());
     storage::image_facts written;
     {
-        storage::database_snapshot content;
-        mvcc::take_consistent_snapshot([&] { return content = shard.newest(); });
-        if (mvcc::group_rows const* const groups = mvcc::group_rows::of(content))
-            content = groups->as_single_store(content);
+        storage::database_snapshot const content = backup_snapshot(shard);
         auto const writing = progress_of_step(progress, "writing");
-        written = since.empty() ? storage::write_image(environment, file, content, writing)
-                                : storage::write_increment(environment, file, since, content, writing);
+        written = since.empty() ? storage::write_image(environment, file, content, writing, ring.get())
+                                : storage::write_increment(environment, file, since, content, writing, ring.get());
     }
     try {
-        auto const again = verify_backup(environment, file, progress_of_step(progress, "reading again"));
+        auto const again = verify_backup(environment, file, progress_of_step(progress, "reading again"),
+                                         storage::key_source_of(shard.directory()).get());
         if (!same_content(written, again)) {
             throw error(errc::data_corrupted, "file \"" + file + "\" is not what was written to it");
         }
@@ -64,7 +67,8 @@ backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, ste
         environment.remove(file);
         throw;
     }
-    list_backup(shard, file, since.empty() ? "full" : "incremental", written);
+    list_backup(shard, env::absolute_path(file), since.empty() ? "full" : "incremental", written,
+                log_archive::now().time_since_epoch().count());
     if (!log_archive::folder_of(shard.directory()).empty()) mark_backup_in_log(shard, written);
     return {written.lsn, written.entries, written.bytes};
 }

@@ -15,6 +15,14 @@ struct database_place {
     std::string schema = "public";
 };
 
+class data_directory;
+
+namespace detail {
+void refuse_server_address(std::string_view directory);
+/// Opens a directory that archives to object storage. It is null in programs without <phantomdb/sql.hpp>.
+inline std::unique_ptr<data_directory> (*open_with_sql_library)(std::string const& directory) = nullptr;
+}  // namespace detail
+
 /// Store, log and catalog of one directory, or of none. Thread-safe. One process has a directory open at a time; within it, all
 /// who open the directory share one of these, typed databases and sessions of SQL alike.
 class data_directory {

@@ -4,6 +4,7 @@
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/storage/forgetful_log.hpp>
 
@@ -73,7 +74,7 @@ private:
 
 /// Throws `feature_not_supported` for a URL or a libpq connection string, which would otherwise become a new directory. The
 /// message does not repeat it, as it may contain a password.
-inline void refuse_server_address(std::string_view directory) {
+void refuse_server_address(std::string_view directory) {
     std::size_t const scheme_end = directory.find("://");
     bool const is_url = scheme_end != directory.npos && scheme_end > 1 &&  // One letter is a drive of Windows.
                         directory.find_first_of("/\\") > scheme_end;
@@ -96,6 +97,7 @@ std::shared_ptr<data_directory> data_directory::share(std::string const& directo
                                                       function_ref<std::unique_ptr<data_directory>()> make) {
     detail::refuse_server_address(directory);
     return detail::open_directories::all().find_or_open(directory, [&] {
+        auto const keys = encryption::unlock(directory, nullptr);
         auto opened = make();
         // Data that matter may come now, so `phantomd --faults` must not take the directory again; it writes its mark anew.
         env::native machine;
@@ -107,6 +109,8 @@ std::shared_ptr<data_directory> data_directory::share(std::string const& directo
 
 std::shared_ptr<data_directory> data_directory::open(std::string const& directory) {
     return share(directory, [&] {
+        if (detail::open_with_sql_library != nullptr && log_archive::is_url(log_archive::folder_of(directory)))
+            return detail::open_with_sql_library(directory);
         auto parts = std::make_unique<engine>(mvcc::local_shard::open(directory, log_archive::as_chosen(directory)));
         parts->directory = directory;
         return std::make_unique<data_directory>(std::move(parts));

@@ -149,6 +149,7 @@ struct data_directory::engine {
     std::shared_ptr<simulation_hooks> simulation;
     std::function<exec::sql_transaction(mvcc::transaction_options const&)> begin_simulated;
 
+    std::mutex key_rotation;                   ///< A rotation of the data keys holds it.
     std::mutex joining;                        ///< held by who makes `sql_part`
     std::shared_ptr<void> sql_part;            ///< sql::instance::shared_state
     std::shared_ptr<cluster_node const> node;  ///< It is set before the directory is shared. A simulated node has none.

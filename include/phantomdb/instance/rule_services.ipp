@@ -68,6 +68,7 @@ public:
                 PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X)
                 PHANTOMDB_SLOT_FUNCTIONS(X)
                 PHANTOMDB_MODEL_FUNCTIONS(X)
+                PHANTOMDB_SECURITY_FUNCTIONS(X)
                 PHANTOMDB_ORIGIN_FUNCTIONS(X)
 #undef X
             case function_id::read_time:

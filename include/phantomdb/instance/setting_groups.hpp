@@ -12,8 +12,8 @@ constexpr bool is_transaction_mode(std::string_view name) {
 
 /// Whether reading the setting takes the privileges of pg_read_all_settings, because it shows the server's files.
 constexpr bool is_restricted_setting(std::string_view name) {
-    return name == "config_file" || name == "data_directory" || name == "shared_preload_libraries" ||
-           name == "unix_socket_directories";
+    return name == "config_file" || name == "hba_file" || name == "ident_file" || name == "data_directory" ||
+           name == "shared_preload_libraries" || name == "unix_socket_directories";
 }
 
 }  // namespace phantomdb::sql

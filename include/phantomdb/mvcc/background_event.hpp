@@ -17,6 +17,9 @@ enum class background_task : std::uint8_t {
     maintenance,  ///< of the store: merging, and moving what it would rather have elsewhere
     engine_move,  ///< giving up, at opening, a move that a crash has interrupted
     archive,      ///< copying the log there
+    backup,
+    trial_restore,
+    key_rotation,
 };
 
 constexpr std::string_view name_of(background_task task) {
@@ -26,6 +29,9 @@ constexpr std::string_view name_of(background_task task) {
         case background_task::maintenance: return "maintenance";
         case background_task::engine_move: return "engine move";
         case background_task::archive: return "archive";
+        case background_task::backup: return "backup";
+        case background_task::trial_restore: return "trial restore";
+        case background_task::key_rotation: return "key rotation";
     }
     return "";
 }

@@ -24,7 +24,7 @@ void refuse_foreign_directory(Environment& environment, std::string const& direc
                 .with_hint("Read it with that version, and load what it has into a new directory.");
         }
         if (name == "lock" || name == "log" || name == "store" || name.starts_with("phantomdb.")) return;
-        foreign = foreign || name != "lost+found";
+        foreign = foreign || (name != "lost+found" && name != "pg_hba.conf" && name != "pg_ident.conf");
     }
     if (!foreign) return;
     throw error(errc::object_not_in_prerequisite_state,

@@ -89,6 +89,7 @@ public:
 
     /// Ends after a last sync. What is committed is safe without it.
     ~shard() override {
+        enrollment_.reset();
         background_.stop();
         try {
             log_->wait_durable(log_->last());
@@ -159,6 +160,9 @@ public:
         auto const one = maintenance_.turn();
         maintenance_.reclaim(object, whole, progress, [this] { checkpoint(); });
     }
+
+    /// Ends a running rotation of keys, and keeps later ones away. Call it before a Raft group's log stops.
+    void leave_key_rotations() { enrollment_.reset(); }
 
     /// Puts in force what can change while the shard is open: when checkpoints are written, what the background may write, the
     /// memory for changes of the LSM engine, and whether files of the log are used again. The cache (but for its share), and whether files are synced,
@@ -408,6 +412,12 @@ private:
         }
         if (!log_applies()) restore_held();
         if (options_.background) background_.start();
+        if constexpr (in_files && has_engines) {
+            auto const reseal = [this](std::uint32_t first_key, function_ref<void()> step) {
+                maintenance_.reseal(first_key, step, [this] { checkpoint(); });
+            };
+            if (is_in_files()) enrollment_ = env::enroll_for_rotation(env::join(directory_, "store"), reseal);
+        }
     }
 
     void restore_held() {
@@ -563,6 +573,7 @@ private:
     std::uint64_t replayed_ = 0;
     store_maintenance<Store> maintenance_{store_, applier_, background_};
     background_work background_;  // uses all of the above
+    std::shared_ptr<void> enrollment_;
 };
 
 }  // namespace phantomdb::mvcc

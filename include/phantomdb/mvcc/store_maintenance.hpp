@@ -44,6 +44,17 @@ public:
         if constexpr (has_engines) shorten_files(whole, progress, checkpoint);
     }
 
+    /// Writes the store's files again with the current key. The caller must not hold `turn`, so that flushes go on.
+    void reseal(std::uint32_t first_key, function_ref<void()> step, function_ref<void()> checkpoint) {
+        auto const as_writer = [this](function_ref<void()> piece) {
+            auto const paused = applying_.pause();
+            piece();
+        };
+        store_.reseal(first_key, as_writer, step, checkpoint);
+        auto const one = turn();
+        let_go_of_files();
+    }
+
 private:
     /// Whether there was anything to do.
     bool tidy_up() {

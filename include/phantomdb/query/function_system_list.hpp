@@ -230,7 +230,18 @@
     X(has_tablespace_privilege_id_oid, "has_tablespace_privilege", (oid, oid, text), boolean, stable) \
     X(has_parameter_privilege, "has_parameter_privilege", (text, text), boolean, stable) \
     X(has_parameter_privilege_user, "has_parameter_privilege", (text, text, text), boolean, stable) \
-    X(has_parameter_privilege_id, "has_parameter_privilege", (oid, text, text), boolean, stable)
+    X(has_parameter_privilege_id, "has_parameter_privilege", (oid, text, text), boolean, stable) \
+    PHANTOMDB_SECURITY_FUNCTIONS(X)
+
+/// sql/system/security_functions.hpp answers these.
+#define PHANTOMDB_SECURITY_FUNCTIONS(X) \
+    X(claims, "phantom.claims", (), jsonb, stable) \
+    X(rotate_master_key, "phantom.rotate_master_key", (), void_, volatile_) \
+    X(rotate_master_key_named, "phantom.rotate_master_key", (text), void_, volatile_) \
+    X(set_recovery_key, "phantom.set_recovery_key", (text), void_, volatile_) \
+    X(rotate_data_keys, "phantom.rotate_data_keys", (), void_, volatile_) \
+    X(backup_to_archive, "phantom.backup_to_archive", (), int8, volatile_) \
+    X(trial_restore, "phantom.trial_restore", (), text, volatile_)
 
 /// sql/models/ answers these.
 #define PHANTOMDB_MODEL_FUNCTIONS(X) \

@@ -10,8 +10,8 @@
 
 namespace phantomdb::server {
 
-/// For an address that other machines reach: 28000 while no role has a password.
-void require_some_password(sql::instance& store, std::string const& address);
+/// For an address that other machines reach: 28000 while there are neither rules nor passwords.
+void require_some_password(server_context const& context, std::string const& address);
 
 /// Whether phantomdb.require_tls refuses this client a connection in clear.
 bool needs_tls(server_context const& context, peer_address const& peer);
@@ -25,6 +25,14 @@ bool password_has_expired(schema::role_descriptor const& role);
 schema::role_descriptor authenticate_role(server_context const& context, peer_address const& peer,
                                           std::string const& user,
                                           function_ref<bool(std::optional<sql::scram_verifier> const&)> knows_password);
+
+/// These two are its steps, which authentication rules use too.
+void require_password(server_context const& context, std::string const& user,
+                      function_ref<bool(std::optional<sql::scram_verifier> const&)> knows_password);
+schema::role_descriptor require_login_role(server_context const& context, std::string const& user);
+
+/// Throws `invalid_authorization` if phantomdb.require_post_quantum refuses a TCP connection.
+void require_key_exchange(server_context const& context, transport const& wire);
 
 /// Whether the node drains, and this client has to go elsewhere. The Unix socket stays open, for the operator.
 bool is_shed(server_context const& context, peer_address const& peer);

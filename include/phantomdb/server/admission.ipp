@@ -1,12 +1,15 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/server/access/access_control.hpp>
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
 
 namespace phantomdb::server {
 
-void require_some_password(sql::instance& store, std::string const& address) {
+void require_some_password(server_context const& context, std::string const& address) {
+    if (context.access->has_rules()) return;
+    sql::instance& store = context.store;
     // What a node finds in its directory may be from before a password was set: then its cluster is asked.
     if (!store.password_set() && store.replica() != nullptr) {
         try {
@@ -44,20 +47,37 @@ bool password_has_expired(schema::role_descriptor const& role) {
 schema::role_descriptor authenticate_role(
     server_context const& context, peer_address const& peer, std::string const& user,
     function_ref<bool(std::optional<sql::scram_verifier> const&)> knows_password) {
+    auto const role = context.store.find_role(user);
+    if (needs_password(context, peer, role ? &*role : nullptr)) require_password(context, user, knows_password);
+    return require_login_role(context, user);
+}
+
+void require_password(server_context const& context, std::string const& user,
+                      function_ref<bool(std::optional<sql::scram_verifier> const&)> knows_password) {
     auto role = context.store.find_role(user);
-    if (needs_password(context, peer, role ? &*role : nullptr)) {
-        bool const has_expired = role && password_has_expired(*role);
-        if (has_expired) context.log.write(log_level::warning, "password has expired", {{"user", user}});
-        // Whoever asks is not told whether the role is there, has a password, or had one.
-        std::string const stored = role && !has_expired ? role->password : "";
-        bool const is_right = knows_password(sql::scram_verifier::parse(stored));
-        role = context.store.find_role(user);  // the client may have taken its time
-        if (!is_right || (role && role->password != stored))
-            throw error(errc::invalid_password, "password authentication failed for user \"" + user + "\"");
-    }
+    bool const has_expired = role && password_has_expired(*role);
+    if (has_expired) context.log.write(log_level::warning, "password has expired", {{"user", user}});
+    // Whoever asks is not told whether the role is there, has a password, or had one.
+    std::string const stored = role && !has_expired ? role->password : "";
+    bool const is_right = knows_password(sql::scram_verifier::parse(stored));
+    role = context.store.find_role(user);  // the client may have taken its time
+    if (!is_right || (role && role->password != stored))
+        throw error(errc::invalid_password, "password authentication failed for user \"" + user + "\"");
+}
+
+schema::role_descriptor require_login_role(server_context const& context, std::string const& user) {
+    auto role = context.store.find_role(user);
     if (!role) throw error(errc::invalid_authorization, "role \"" + user + "\" does not exist");
     if (!role->can_login) throw error(errc::invalid_authorization, "role \"" + user + "\" is not permitted to log in");
     return std::move(*role);
+}
+
+void require_key_exchange(server_context const& context, transport const& wire) {
+    if (context.store.setting("phantomdb.require_post_quantum") != "on" ||
+        net::is_post_quantum(identity_of(wire).group))
+        return;
+    throw error(errc::invalid_authorization, "this server requires TLS with a post-quantum key exchange")
+        .with_hint("Connect with sslmode=require and OpenSSL 3.5 or newer.");
 }
 
 bool is_shed(server_context const& context, peer_address const& peer) {

@@ -37,6 +37,9 @@ struct console_place {
     bool is_loopback = true;
 };
 
+class access_control;  // server/access/access_control.hpp
+std::shared_ptr<access_control> make_access_control(sql::instance& store, event_log& log, bool reads_rules = true);
+
 /// What all connections of a server share. Outlives them.
 struct server_context {
     sql::instance& store;
@@ -49,6 +52,7 @@ struct server_context {
     forwarded_connections forwarded{};
     console_place console{};
     fault_source* faults = nullptr;  ///< of `phantomd --faults`
+    std::shared_ptr<access_control> access = make_access_control(store, log);
 };
 
 /// Where a client comes from.
@@ -79,6 +83,8 @@ public:
     void end_as_cut_off();
     /// Ends the connection with 57P01 if the node drains and the session is between transactions.
     void end_if_shed();
+    /// Ends the session once the token that it logged in with has expired.
+    void end_if_token_expired();
     /// Ends the session if the client has been gone since the call before, so that nothing runs on for nobody. From one thread.
     void end_if_abandoned();
     /// How long the client has been at it without having authenticated; nothing once it has.
@@ -90,8 +96,9 @@ private:
     std::optional<startup_message> read_first_messages();
     /// 28000 for a connection in clear where the server wants TLS.
     void require_tls() const;
-    void authenticate(std::string const& user, bool is_forwarded);
-    bool check_password(std::string const& user, std::optional<sql::scram_verifier> const& verifier, bool is_forwarded);
+    /// Sets `client_` from the connection, or from the ticket of a node that forwards it.
+    void identify_client(startup_message const& message);
+    void authenticate(bool is_forwarded);
     /// If what could not be read as a start-up is a browser's request, tells the browser where the console is.
     bool answer_browser();
     template <class Condition>
@@ -105,10 +112,14 @@ private:
     bool wants_leader(startup_message const& message) const;
     /// Passes the connection on if it belongs to another node; false if it belongs here.
     bool forward(startup_message const& message);
+    void require_safe_hop(reached_server const& there, std::uint64_t node, std::string const& address,
+                          sql::access::ticket_reply const& reply) const;
 
     server_context& context_;
     std::unique_ptr<transport> wire_;
     peer_address peer_;
+    sql::access::login_request client_;
+    std::atomic<std::int64_t> token_expires_s_{0};
     message_channel channel_;
     sql::session_options asked_;  ///< for the audit log; has a client's address once the start-up was read
     std::chrono::steady_clock::time_point const opened_ = std::chrono::steady_clock::now();

@@ -1,12 +1,16 @@
 #pragma once
 
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/env/peers.hpp>
+#include <phantomdb/server/access/wire_credentials.hpp>
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/scram.hpp>
 #include <phantomdb/server/socket_transport.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
+#include <phantomdb/sql/tls_settings.hpp>
 #include <phantomdb/value/letter_case.hpp>
 
 #include <cstring>
@@ -46,11 +50,15 @@ sql::session_options session_options_of(startup_message const& message, std::str
     options.settings = read_command_line_options(message.parameter("options"));
     for (auto const& [name, text] : message.parameters) {
         if (name != "user" && name != "database" && name != "options" && name != "application_name" &&
-            name != "replication") {
+            name != "replication" && name != ticket_parameter) {
             options.settings.emplace_back(name, text);
         }
     }
     return options;
+}
+
+std::string tls_groups_of(server_context const& context) {
+    return sql::tls_policy_of(context.store.shared().configuration).offered_groups();
 }
 
 /// Cuts to the length of a name, and tells the client.
@@ -98,7 +106,14 @@ void connection::end_if_shed() {
     if (is_shed(context_, peer_) && is_at_rest_ && !is_shed_.exchange(true)) wire_->stop_reading();
 }
 
+void connection::end_if_token_expired() {
+    if (has_token_expired(token_expires_s_)) stop();
+}
+
 error connection::reason_to_end() const {
+    if (has_token_expired(token_expires_s_))
+        return error(errc::admin_shutdown, "terminating connection because its token has expired")
+            .with_hint("Connect with a new token.");
     if (is_shed_) {
         return error(errc::admin_shutdown, "terminating connection because this node is draining")
             .with_hint("Connect to another node.");
@@ -176,7 +191,8 @@ std::optional<startup_message> connection::read_first_messages() {
         if (message.what == kind::cancel_request) {
             context_.sessions.cancel(message.process_id, message.cancel_key);
             forwarded_connections::key const key{message.process_id, message.cancel_key};
-            if (auto const where = context_.forwarded.find(key); !where.empty()) forward_cancel(where, key);
+            if (auto const where = context_.forwarded.find(key); !where.empty())
+                forward_cancel(where, key, tls_groups_of(context_));
             return std::nullopt;
         }
         bool const encrypt = message.what == kind::ssl_request && wire_->can_encrypt();
@@ -191,26 +207,63 @@ std::optional<startup_message> connection::read_first_messages() {
 }
 
 std::optional<sql::session_options> connection::start() {
-    auto const message = read_first_messages();
+    auto message = read_first_messages();
     if (!message) return std::nullopt;
     asked_.user = message->parameter("user");
     asked_.database = message->parameter("database");
     asked_.application_name = message->parameter("application_name");
     asked_.client_address = peer_.text;
     require_tls();
+    if (!peer_.on_socket_file) require_key_exchange(context_, *wire_);
     refuse_if_draining(context_, peer_);
-    if (forward(*message)) return std::nullopt;
     if (message->minor > 0 || !message->unknown_options.empty()) {
         channel_.replies().negotiate_protocol_version(message->unknown_options);
+        message->minor = 0;
+        message->unknown_options.clear();
     }
-    std::string user(message->parameter("user"));
-    if (user.empty()) {
+    identify_client(*message);
+    bool const has_ticket = !message->parameter(ticket_parameter).empty();
+    bool const may_be_forwarded = context_.store.replica() && !message->parameter("phantomdb.on_follower").empty();
+    if (may_be_forwarded && !has_ticket && context_.access->has_rules() &&
+        context_.store.replica()->outdated_node() != raft::nobody)
+        throw error(errc::invalid_authorization,
+                    "a node of an earlier release cannot forward clients to a node with authentication rules")
+            .with_hint("Upgrade all nodes.");
+    // The rules of the node that the client has reached apply, wherever its session runs.
+    if (context_.access->has_rules() || has_ticket) authenticate(has_ticket);
+    if (!has_ticket && forward(*message)) return std::nullopt;
+    if (!client_.is_authenticated) authenticate(may_be_forwarded);
+    channel_.replies().authentication_ok();
+    require_session_room(context_, client_.user);
+    token_expires_s_ = client_.identity.expires_s;
+    sql::session_options options = session_options_of(*message, client_.user, client_.address);
+    options.identity = std::make_shared<sql::client_identity const>(client_.identity);
+    return options;
+}
+
+void connection::identify_client(startup_message const& message) {
+    if (asked_.user.empty())
         throw error(errc::invalid_authorization, "no PostgreSQL user name specified in startup packet");
+    client_ = {asked_.user,          asked_.database.empty() ? asked_.user : asked_.database,
+               peer_.text,           peer_.local,
+               peer_.on_socket_file, identity_of(*wire_)};
+    auto const* const socket = dynamic_cast<socket_transport const*>(wire_.get());
+    if (socket != nullptr && peer_.on_socket_file && (context_.access->has_rules() || context_.store.replica()))
+        client_.identity.system_user = env::peer_user_name(socket->socket().descriptor());
+    if (std::ranges::none_of(message.parameters, [](auto const& entry) { return entry.first == ticket_parameter; }))
+        return;
+
+    auto described = context_.store.shared().tickets.redeem(message.parameter(ticket_parameter));
+    if (!described || described->user != client_.user || described->database != client_.database)
+        throw error(errc::invalid_authorization, "the ticket of a forwarded connection is not valid")
+            .with_hint("Connect again.");
+    if (!peer_.local && !client_.identity.is_encrypted() && !described->is_authenticated) {
+        if (auto const rule = context_.access->rule_for(*described); rule && rule->method == "oauth")
+            throw error(errc::invalid_authorization, "OAuth bearer authentication requires TLS on the leader");
     }
-    catch_up_for_login(context_.store.replica());
-    authenticate(user, context_.store.replica() && !message->parameter("phantomdb.on_follower").empty());
-    require_session_room(context_, user);
-    return session_options_of(*message, std::move(user), peer_.text);
+    client_ = std::move(*described);
+    if (!context_.access->has_rules()) client_.is_local = client_.is_local && peer_.local;
+    asked_.client_address = client_.address;
 }
 
 void connection::require_tls() const {
@@ -248,6 +301,7 @@ bool connection::forward(startup_message const& message) {
     auto const until = std::chrono::steady_clock::now() + sql::cluster_timeout(context_.store);
     std::optional<reached_server> there;
     cluster::leader_place leader;
+    std::optional<sql::access::ticket_reply> reply;
     while (!there) {
         leader = replica->leader();
         if (leader.is_self && replica->takes_writes()) return false;
@@ -262,20 +316,18 @@ bool connection::forward(startup_message const& message) {
                         ? "Start that node with --cluster-clients, so that this one knows where clients reach it."
                         : "Try again.");
         }
-        if (leader.node != 0 && !leader.is_self && !leader.clients.empty()) there = reach_server(leader.clients, left);
+        if (leader.node != 0 && !leader.is_self && !leader.clients.empty())
+            there = reach_server(leader.clients, left, tls_groups_of(context_));
+        if (there) {
+            // A leader of an earlier release has no rules, and takes no tickets.
+            reply = replica->leader_lacks_group_calls() ? sql::access::ticket_reply()
+                                                        : sql::request_ticket(context_.store, client_);
+            if (!reply || replica->leader().node != leader.node) there.reset();
+        }
         if (!there) std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
-    if (there->loopback && !peer_.local) {
-        throw error(errc::invalid_authorization,
-                    "a connection from another machine is not forwarded to a loopback address")
-            .with_detail("Node " + std::to_string(leader.node) + " is reached at " + leader.clients +
-                         ", where it trusts every client.")
-            .with_hint("Start it with --cluster-clients and an address that other machines reach.");
-    }
-    if (client->encrypted() && !there->wire->encrypted() && !there->loopback) {
-        throw error(errc::invalid_authorization, "an encrypted connection is not forwarded to a node without TLS")
-            .with_hint("Start node " + std::to_string(leader.node) + " with --tls-cert and --tls-key.");
-    }
+    require_safe_hop(*there, leader.node, leader.clients, *reply);
+    channel_.flush();
     context_.log.write(log_level::info, "connection passed on",
                        {{"client", peer_.text}, {"node", leader.node}, {"address", leader.clients}});
     relay::hooks with;
@@ -292,37 +344,43 @@ bool connection::forward(startup_message const& message) {
         bytes.failure(why, error_severity::fatal);
         return bytes.bytes();
     };
-    relay(*client, *there->wire, std::move(with)).run(forwarded_startup(message) + channel_.take_unread());
+    relay(*client, *there->wire, std::move(with))
+        .run(forwarded_startup(message, reply->ticket) + channel_.take_unread());
     context_.log.write(log_level::info, "forwarded connection ended", {{"client", peer_.text}, {"node", leader.node}});
     return true;
 }
 
-void connection::authenticate(std::string const& user, bool is_forwarded) {
-    authenticate_role(context_, peer_, user, [&](std::optional<sql::scram_verifier> const& verifier) {
-        return check_password(user, verifier, is_forwarded);
-    });
-    channel_.replies().authentication_ok();
+void connection::require_safe_hop(reached_server const& there, std::uint64_t node, std::string const& address,
+                                  sql::access::ticket_reply const& reply) const {
+    bool const has_rules = client_.is_authenticated || reply.has_rules;
+    if (has_rules && reply.ticket.empty())
+        throw error(errc::feature_not_supported, "the leader's release does not support authentication rules")
+            .with_hint("Upgrade it.");
+    if (there.loopback && !peer_.local && !has_rules) {
+        throw error(errc::invalid_authorization,
+                    "a connection from another machine is not forwarded to a loopback address")
+            .with_detail("Node " + std::to_string(node) + " is reached at " + address +
+                         ", where it trusts every client.")
+            .with_hint("Start it with --cluster-clients and an address that other machines reach.");
+    }
+    if (client_.identity.is_encrypted() && !there.wire->encrypted() && !there.loopback) {
+        throw error(errc::invalid_authorization, "an encrypted connection is not forwarded to a node without TLS")
+            .with_hint("Start node " + std::to_string(node) + " with --tls-cert and --tls-key.");
+    }
+    bool const uses_tls = there.wire->encrypted() || !reply.certificates.empty();
+    if (has_rules && uses_tls && !reply.certificates.contains(there.wire->peer_fingerprint()))
+        throw error(errc::invalid_authorization,
+                    "the server at " + address + " does not show the certificate of node " + std::to_string(node));
+    require_key_exchange(context_, *there.wire);
 }
 
-bool connection::check_password(std::string const& user, std::optional<sql::scram_verifier> const& verifier,
-                                bool is_forwarded) {
+void connection::authenticate(bool is_forwarded) {
+    catch_up_for_login(context_.store.replica());
     // A forwarded client has seen the other node's certificate.
     auto const* const socket = is_forwarded ? nullptr : dynamic_cast<socket_transport const*>(wire_.get());
-    scram_exchange exchange(user, verifier, make_scram_nonce(), context_.mock_secret,
-                            socket ? socket->certificate_hash() : "");
-    auto const next_response = [&] {
-        channel_.flush();
-        auto const message = channel_.next(false);
-        if (!message) throw error(errc::connection_failure, "the client disconnected before sending its password");
-        return message->body;
-    };
-
-    channel_.replies().authentication_sasl(exchange.mechanisms());
-    auto const initial = read_sasl_initial_response(next_response());
-    channel_.replies().authentication_sasl_continue(exchange.first(initial.response, initial.mechanism));
-    auto const signature = exchange.last(next_response());
-    if (signature) channel_.replies().authentication_sasl_final(*signature);
-    return signature.has_value();
+    wire_credentials proof(channel_, client_.user, context_.mock_secret, socket ? socket->certificate_hash() : "");
+    context_.access->authenticate(context_, client_, proof);
+    client_.is_authenticated = true;
 }
 
 /// Gives the cluster a moment to settle.
@@ -388,8 +446,9 @@ void connection::converse(sql::session_options options) {
 
     started_ = true;
     ++context_.counters.connections;
-    context_.log.write(log_level::info, "session started",
-                       {{"session", session.id()}, {"client", peer_.text}, {"user", user}, {"database", database}});
+    context_.log.write(
+        log_level::info, "session started",
+        {{"session", session.id()}, {"client", client_.address}, {"user", user}, {"database", database}});
     conversation talk(session, channel_, context_.log, context_.counters, faults ? &*faults : nullptr, protocol);
     talk.greet(cancel_key);
     auto const must_end = [&](bool begins) {

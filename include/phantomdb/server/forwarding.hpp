@@ -5,8 +5,9 @@
 ///                    │                                    of messages are looked at, to know when the client is idle
 ///                    └── when another node leads: 57P01 to a client that is idle, so that its next connection finds the new one
 ///
-/// The leader authenticates the client. As it trusts whoever is on its own machine, a client from elsewhere is not passed on
-/// to a loopback address.
+/// This node describes the client to the leader (sql/access/client_identity.hpp). If it has authentication rules, it
+/// authenticates the client itself, and otherwise the leader does. A leader without rules trusts its own machine, so a
+/// client from elsewhere is then not passed on to a loopback address.
 #pragma once
 
 #include <phantomdb/server/message.hpp>
@@ -86,13 +87,16 @@ struct reached_server {
     std::unique_ptr<socket_transport> wire;
     bool loopback = false;
 };
-std::optional<reached_server> reach_server(std::string const& address, std::chrono::milliseconds limit);
+std::optional<reached_server> reach_server(std::string const& address, std::chrono::milliseconds limit,
+                                           std::string const& tls_groups = {});
 
 /// Has a server cancel what a session runs.
-void forward_cancel(std::string const& address, forwarded_connections::key of);
+void forward_cancel(std::string const& address, forwarded_connections::key of, std::string const& tls_groups = {});
 
 /// The start-up message for the node that leads: as the client sent it, but not to be passed on again.
-std::string forwarded_startup(startup_message const& message);
+std::string forwarded_startup(startup_message const& message, std::string_view ticket = {});
+
+inline constexpr std::string_view ticket_parameter = "phantomdb.forwarding_ticket";
 
 /// Passes bytes on between `client` and `server` until one of them ends.
 class relay {

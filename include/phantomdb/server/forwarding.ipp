@@ -80,7 +80,8 @@ std::string forwarded_connections::find(key of) const {
 
 // ---- the way there ----
 
-std::optional<reached_server> reach_server(std::string const& address, std::chrono::milliseconds limit) {
+std::optional<reached_server> reach_server(std::string const& address, std::chrono::milliseconds limit,
+                                           std::string const& tls_groups) {
     namespace asio = boost::asio;
     using asio::ip::tcp;
     auto const place = env::parse_address(address);
@@ -110,7 +111,7 @@ std::optional<reached_server> reach_server(std::string const& address, std::chro
         made.wire->write(ask.bytes());
         char answer = 0;
         if (made.wire->read(&answer, 1) != 1) return std::nullopt;
-        if (answer == 'S') made.wire->encrypt_as_client();
+        if (answer == 'S') made.wire->encrypt_as_client(tls_groups);
         else if (answer != 'N') return std::nullopt;
     } catch (error const&) {
         return std::nullopt;
@@ -118,8 +119,8 @@ std::optional<reached_server> reach_server(std::string const& address, std::chro
     return made;
 }
 
-void forward_cancel(std::string const& address, forwarded_connections::key of) {
-    auto const there = reach_server(address, std::chrono::seconds(5));
+void forward_cancel(std::string const& address, forwarded_connections::key of, std::string const& tls_groups) {
+    auto const there = reach_server(address, std::chrono::seconds(5), tls_groups);
     if (!there) return;
     reply_buffer ask;
     ask.int32(16);
@@ -131,7 +132,7 @@ void forward_cancel(std::string const& address, forwarded_connections::key of) {
     there->wire->read(&nothing, 1);  // it closes once it is done
 }
 
-std::string forwarded_startup(startup_message const& message) {
+std::string forwarded_startup(startup_message const& message, std::string_view ticket) {
     reply_buffer body;
     body.int32(protocol_three | static_cast<std::uint32_t>(message.minor));
     auto const add = [&](std::string_view name, std::string_view text) {
@@ -143,6 +144,7 @@ std::string forwarded_startup(startup_message const& message) {
     }
     for (auto const& name : message.unknown_options) add(name, "");
     add("phantomdb.on_follower", "redirect");
+    if (!ticket.empty()) add(ticket_parameter, ticket);
     body.byte('\0');
     reply_buffer made;
     made.int32(static_cast<std::uint32_t>(body.size() + 4));

@@ -10,6 +10,8 @@
 #include <phantomdb/server/listener.hpp>
 #include <phantomdb/server/loopback.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
+#include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/tls_settings.hpp>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -67,6 +69,7 @@ struct listener::state {
     bool is_draining = false;
     int stops = 0;
     bool abandoned = false;
+    std::shared_ptr<void> reloading;
 
     state(server_context& context_, listener_options options_) : context(context_), options(std::move(options_)) {}
 
@@ -74,10 +77,27 @@ struct listener::state {
         if (!socket_path.empty()) std::remove(socket_path.string().c_str());
     }
 
+    void load_certificates() const {
+        options.tls->reload(sql::client_tls_policy(context.store.shared().configuration));
+        context.store.shared().tickets.note_certificate(options.tls->fingerprint());
+    }
+
+    void follow_certificates() {
+        load_certificates();
+        reloading = context.store.shared().reloads.add([this] {
+            try {
+                load_certificates();
+            } catch (error const& failure) {
+                context.log.write(log_level::error, "TLS configuration was not reloaded",
+                                  {{"message", failure.message}});
+            }
+        });
+    }
+
     void listen(std::string const& address) {
         auto const endpoints = endpoints_of(loop, address, 5432);
         for (auto const& endpoint : endpoints) {
-            if (!is_loopback(endpoint.address())) require_some_password(context.store, address);
+            if (!is_loopback(endpoint.address())) require_some_password(context, address);
         }
         for (auto& acceptor : open_acceptors(loop, endpoints)) {
             if (addresses.empty()) port = acceptor.local_endpoint().port();
@@ -230,6 +250,7 @@ struct listener::state {
                 each->talk.end_where_deposed(leads);
                 if (is_cut_off) each->talk.end_as_cut_off();
                 each->talk.end_if_shed();
+                each->talk.end_if_token_expired();
                 each->talk.end_if_abandoned();
             }
             sweep_connections();
@@ -289,6 +310,7 @@ struct listener::state {
 };
 
 listener::listener(server_context& context, listener_options options) : state_(new state(context, std::move(options))) {
+    if (state_->options.tls != nullptr) state_->follow_certificates();
     for (auto const& address : state_->options.addresses) state_->listen(address);
     if (!state_->options.socket_folder.empty()) state_->listen_locally();
     if (state_->addresses.empty()) throw error(errc::invalid_parameter_value, "there is no address to listen on");

@@ -20,7 +20,8 @@ namespace phantomdb::server {
 namespace {
 
 std::int64_t end_of_certificate(tls_identity const* identity) {
-    X509 const* const certificate = identity ? SSL_CTX_get0_certificate(identity->native()) : nullptr;
+    auto const context = identity ? identity->context() : nullptr;
+    X509 const* const certificate = context ? SSL_CTX_get0_certificate(context.get()) : nullptr;
     int days = 0, seconds = 0;
     if (certificate == nullptr || ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)) != 1)
         return 0;
@@ -51,7 +52,7 @@ public:
     state(server_context& context, tls_identity const* identity)
         : context_(context),
           records_(*context.store.shared().monitored),
-          certificate_end_(end_of_certificate(identity)),
+          identity_(identity),
           sampler_(context.store.shared()) {}
 
     void start() {
@@ -113,7 +114,7 @@ private:
     std::deque<sql::monitor::log_event> log_events() const override { return context_.log.last_events(); }
     std::uint64_t refused_connections() const override { return context_.counters.refused; }
     std::size_t connections_max() const override { return context_.sessions.capacity(); }
-    std::int64_t certificate_end() const override { return certificate_end_; }
+    std::int64_t certificate_end() const override { return end_of_certificate(identity_); }
 
     void log_run(std::string_view event, sql::monitor::reported_run const& entry) override {
         auto const& who = entry.who;
@@ -146,7 +147,7 @@ private:
 
     server_context& context_;
     sql::monitor::records& records_;
-    std::int64_t const certificate_end_;
+    tls_identity const* const identity_;
     sql::monitor::sampler sampler_;
     std::mutex mutex_;
     std::condition_variable stopped_;

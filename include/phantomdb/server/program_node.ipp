@@ -209,5 +209,6 @@ std::shared_ptr<data_directory> open_program_node(std::string const& directory, 
 
 bool phantomdb::detail::offer_cluster_nodes() {
     open_cluster_node = server::open_program_node;
+    open_with_sql_library = [](std::string const& directory) { return sql::open_unshared(directory, {}); };
     return true;
 }

@@ -96,6 +96,7 @@ public:
     void copy_done() { empty('c'); }
 
     void authentication_ok();
+    void authentication_cleartext();
     void authentication_sasl(std::span<std::string_view const> mechanisms);
     void authentication_sasl_continue(std::string_view server_first);
     void authentication_sasl_final(std::string_view server_final);

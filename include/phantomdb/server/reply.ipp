@@ -20,6 +20,12 @@ std::string_view name_of(sql::severity level) {
 
 }  // namespace
 
+void reply_buffer::authentication_cleartext() {
+    auto const start = begin('R');
+    int32(3);
+    end(start);
+}
+
 void reply_buffer::authentication_ok() {
     auto const start = begin('R');
     int32(0);

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <phantomdb/env/sockets.hpp>
+#include <phantomdb/net/tls_policy.hpp>
 #include <phantomdb/server/transport.hpp>
+#include <phantomdb/sql/access/client_identity.hpp>
 
 #include <chrono>
 #include <filesystem>
 #include <memory>
+#include <mutex>
 #include <string>
 
 struct bio_st;
@@ -20,14 +23,18 @@ class tls_identity {
 public:
     /// PEM files; the certificate may be a chain. 22023 naming the file and the reason if they can't be used.
     tls_identity(std::filesystem::path const& certificate, std::filesystem::path const& key);
-    ~tls_identity();
     tls_identity(tls_identity const&) = delete;
     tls_identity& operator=(tls_identity const&) = delete;
 
-    ssl_ctx_st* native() const { return native_; }
+    /// Reads the files again, for later connections. If it throws, the earlier ones stay in use.
+    void reload(net::tls_policy const& policy) const;
+    std::shared_ptr<ssl_ctx_st> context() const;
+    std::string fingerprint() const;
 
 private:
-    ssl_ctx_st* native_;
+    std::filesystem::path const certificate_, key_;
+    mutable std::mutex mutex_;
+    mutable std::shared_ptr<ssl_ctx_st> context_;
 };
 
 /// Blocking calls on a connected socket: one system call a read and a write. The process must ignore SIGPIPE.
@@ -49,7 +56,7 @@ public:
     void cut() override;
 
     /// Goes on under TLS as the side that called; whom it talks to is not proved. 08006 if the handshake fails.
-    void encrypt_as_client();
+    void encrypt_as_client(std::string groups = {});
     /// Reads and writes fail after this time.
     void limit_waiting(std::chrono::milliseconds limit);
 
@@ -67,6 +74,9 @@ public:
     bool encrypted() const { return encrypted_ != nullptr; }
     /// The hash of the server's certificate (RFC 5929, tls-server-end-point); empty in clear, and where its signature names no hash.
     std::string certificate_hash() const;
+    sql::client_identity peer_identity() const;
+    /// Returns the SHA-256 of the certificate that the other side has shown, or an empty string.
+    std::string peer_fingerprint() const;
 
 private:
     attempt after_tls(int result);
@@ -81,5 +91,6 @@ private:
 
 /// Returns the address and port of the server's end of a TCP connection; empty for any other transport.
 std::string local_address_of(transport const& wire);
+sql::client_identity identity_of(transport const& wire);
 
 }  // namespace phantomdb::server

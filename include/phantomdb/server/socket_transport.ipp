@@ -27,23 +27,41 @@ std::string tls_problem() {
 }  // namespace
 
 tls_identity::tls_identity(std::filesystem::path const& certificate, std::filesystem::path const& key)
-    : native_(SSL_CTX_new(TLS_server_method())) {
-    auto const check = [&](int result, std::string const& what) {
-        if (native_ && result == 1) return;
-        std::string const reason = tls_problem();
-        SSL_CTX_free(native_);
-        throw error(errc::invalid_parameter_value, "could not " + what + ": " + reason);
-    };
-    check(native_ != nullptr, "start TLS");
-    check(SSL_CTX_set_min_proto_version(native_, TLS1_2_VERSION), "ask for TLS 1.2");
-    check(SSL_CTX_use_certificate_chain_file(native_, certificate.string().c_str()),
-          "load the TLS certificate " + certificate.string());
-    check(SSL_CTX_use_PrivateKey_file(native_, key.string().c_str(), SSL_FILETYPE_PEM),
-          "load the TLS key " + key.string());
-    check(SSL_CTX_check_private_key(native_), "use the TLS key " + key.string() + " with the certificate");
+    : certificate_(certificate), key_(key) {
+    reload({});
 }
 
-tls_identity::~tls_identity() { SSL_CTX_free(native_); }
+void tls_identity::reload(net::tls_policy const& policy) const {
+    std::shared_ptr<SSL_CTX> const loaded(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
+    SSL_CTX* const native = loaded.get();
+    auto const check = [&](int result, std::string const& what) {
+        if (result != 1) throw error(errc::invalid_parameter_value, "could not " + what + ": " + tls_problem());
+    };
+    check(native != nullptr, "start TLS");
+    check(SSL_CTX_set_min_proto_version(native, TLS1_2_VERSION), "ask for TLS 1.2");
+    // Only the start may ask for the passphrase of a key. Such a key stays in use afterwards.
+    auto const earlier = context();
+    if (earlier) SSL_CTX_set_default_passwd_cb(native, [](char*, int, int, void*) { return 0; });
+    check(SSL_CTX_use_certificate_chain_file(native, certificate_.string().c_str()),
+          "load the TLS certificate " + certificate_.string());
+    int has_key = SSL_CTX_use_PrivateKey_file(native, key_.string().c_str(), SSL_FILETYPE_PEM);
+    if (has_key != 1 && earlier) has_key = SSL_CTX_use_PrivateKey(native, SSL_CTX_get0_privatekey(earlier.get()));
+    check(has_key, "load the TLS key " + key_.string());
+    ERR_clear_error();
+    check(SSL_CTX_check_private_key(native), "use the TLS key " + key_.string() + " with the certificate");
+    // A resumed session would skip the check of the client's certificate.
+    SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
+    SSL_CTX_set_options(native, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
+    SSL_CTX_set_num_tickets(native, 0);
+    policy.apply_to(native);
+    std::lock_guard const hold(mutex_);
+    context_ = loaded;
+}
+
+std::shared_ptr<ssl_ctx_st> tls_identity::context() const {
+    std::lock_guard const hold(mutex_);
+    return context_;
+}
 
 socket_transport::~socket_transport() { SSL_free(encrypted_); }
 
@@ -102,7 +120,7 @@ bool socket_transport::begin_tls(ssl_ctx_st* context) {
 }
 
 void socket_transport::encrypt() {
-    if (!begin_tls(identity_->native()) || SSL_accept(encrypted_) != 1) {
+    if (!begin_tls(identity_->context().get()) || SSL_accept(encrypted_) != 1) {
         throw error(errc::connection_failure, "could not accept TLS connection: " + tls_problem());
     }
 }
@@ -119,10 +137,11 @@ std::string socket_transport::certificate_hash() const {
     return std::string(hash, hash + size);
 }
 
-void socket_transport::encrypt_as_client() {
+void socket_transport::encrypt_as_client(std::string groups) {
     static std::unique_ptr<ssl_ctx_st, decltype(&SSL_CTX_free)> const context(SSL_CTX_new(TLS_client_method()),
                                                                               &SSL_CTX_free);
-    if (!begin_tls(context.get()) || SSL_connect(encrypted_) != 1) {
+    if (!begin_tls(context.get()) || (!groups.empty() && SSL_set1_groups_list(encrypted_, groups.data()) != 1) ||
+        SSL_connect(encrypted_) != 1) {
         throw error(errc::connection_failure, "could not start TLS: " + tls_problem());
     }
 }

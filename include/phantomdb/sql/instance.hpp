@@ -17,6 +17,10 @@ namespace phantomdb {
 class data_directory;
 }  // namespace phantomdb
 
+namespace phantomdb {
+class key_source;
+}  // namespace phantomdb
+
 namespace phantomdb::cluster {
 class replica;
 struct replica_options;
@@ -50,6 +54,8 @@ struct instance_options {
     std::shared_ptr<cluster_starter> starter;
     /// Asked while a node waits for its group; true gives up, with 57P01.
     std::function<bool()> gives_up;
+    /// The master key of an encrypted directory; see <phantomdb/crypto.hpp>. With it, a new directory is encrypted.
+    std::shared_ptr<key_source const> key{};
 };
 
 /// One data directory, opened by one process. Thread-safe; copies share it, as do typed databases (database/database.hpp), and the last

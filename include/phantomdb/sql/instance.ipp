@@ -5,8 +5,11 @@
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
+#include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
+#include <phantomdb/sql/backups/archives.hpp>
+#include <phantomdb/sql/backups/service.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
@@ -19,6 +22,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/founding.hpp>
 #include <phantomdb/sql/system/tables.hpp>
+#include <phantomdb/sql/tls_settings.hpp>
 #include <phantomdb/storage/spill/memory_budget.hpp>
 
 #include <random>
@@ -147,10 +151,40 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
         } catch (error const&) {  // on a full disk, say: later, then
         }
     }
+    start_tasks(options);
     sagas = std::make_shared<saga_service>(*this);
     sagas->configure();  // last: steps may run at once, and reload the settings
     if (replicated) replicated->take_calls();
     engine.packing.enable(configuration.value("phantomdb.index_packing") == "on");
+}
+
+void instance::shared_state::start_tasks(instance_options const& options) {
+    auto const listener = shard_options_of({}, options.on_background_event, *this).on_background_event;
+    if (log_archive::is_url(backups::archive_of(shard->directory())))
+        backup_service = std::make_shared<backups::service>(*this, listener);
+    auto const ring = env::keys_of(shard->directory());
+    if (!ring || !ring->is_rotating()) return;
+    auto resume = [this, ring, is_done = false](function_ref<void()> step) mutable {
+        if (!is_done && ring->is_rotating()) encryption::rotate_data_keys(engine, step);
+        is_done = true;
+    };
+    key_rotation = std::make_shared<repeating_task>(mvcc::background_task::key_rotation, listener,
+                                                    std::chrono::hours(6), std::move(resume));
+}
+
+std::unique_ptr<log_archive::group_archive> node_archive_of(instance::shared_state const& shared) {
+    return backups::open_node_archive(shared.shard->directory(), tls_policy_of(shared.configuration));
+}
+
+std::optional<access::ticket_reply> request_ticket(instance const& store, access::login_request const& client) {
+    try {
+        return codec::unpack<access::ticket_reply>(
+            store.shared().replicated->groups().ask(cluster::root_group, cluster::group_request_kind::login,
+                                                    codec::pack(client), nullptr, std::chrono::milliseconds(200)));
+    } catch (error const& failure) {
+        if (failure.code != errc::cannot_connect_now) throw;
+        return std::nullopt;
+    }
 }
 
 /// What typed databases have to heed on a node, or on a server that may become one.
@@ -177,6 +211,7 @@ std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string
     refuse_archiving_node(directory);
     cluster::replica_options made = *options.replica;
     made.directory = directory;
+    if (made.cluster.tls) made.cluster.tls->policy = node_tls_policy(configuration);
     made.on_event = [this, next = made.on_event](cluster::replica_event const& event) {
         if (event.group == cluster::root_group) monitored->note(event);
         if (next) next(event);
@@ -193,6 +228,8 @@ std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string
 
 std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::string directory,
                                                                        instance_options const& options) {
+    net::tls_policy const policy = tls_policy_of(configuration);
+    if (!policy.offered_groups().empty()) policy.check();
     if (engine.shard) {
         mvcc::try_tune(*engine.shard, tuning_of(configuration));
         return engine.shard;
@@ -213,8 +250,8 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
             replicated->around_foreign(changes, apply);
         };
     }
-    engine.use(
-        mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how)), {}, std::move(filter)));
+    engine.use(mvcc::local_shard::open(directory, backups::with_archiving(directory, policy, std::move(how)), {},
+                                       std::move(filter)));
     return engine.shard;
 }
 
@@ -262,6 +299,8 @@ void instance::shared_state::join_group(instance_options const& options) {
 instance::shared_state::~shared_state() {
     sagas->stop();  // first: a step that reloads the settings uses the pointer
     sagas.reset();
+    backup_service.reset();
+    key_rotation.reset();
     engine.packing.stop();
     idle_sessions.clear();
     if (replicated) replicated->stop();
@@ -269,7 +308,10 @@ instance::shared_state::~shared_state() {
 }
 
 bool instance::shared_state::reload() {
-    if (!configuration.reload()) return false;
+    bool const is_valid = configuration.reload();
+    reloads.notify();  // Rules and certificates have files of their own.
+    if (replica) replica->reload_tls(node_tls_policy(configuration));
+    if (!is_valid) return false;
     reloaded_at = monitor::moment_now();
     mvcc::try_tune(*shard, tuning_of(configuration));
     limit_memory(configuration, *shard);
@@ -394,6 +436,7 @@ instance instance::open(std::filesystem::path const& directory, instance_options
         throw error(errc::io_error, "there is no database in \"" + directory.string() + "\"");
     }
     if (options.progress) options.progress("opening", 0, 0);
+    auto const keys = options.key ? encryption::unlock(directory.string(), options.key.get()) : nullptr;
     bool is_new = false;
     auto home = data_directory::share(directory.string(), [&] {
         is_new = true;

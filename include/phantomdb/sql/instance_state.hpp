@@ -6,7 +6,9 @@
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/sql/access/client_identity.hpp>
 #include <phantomdb/sql/instance.hpp>
+#include <phantomdb/sql/reload_listeners.hpp>
 #include <phantomdb/sql/session/exported_snapshots.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/reader_barriers.hpp>
@@ -31,10 +33,15 @@
 
 namespace phantomdb::sql {
 
+class repeating_task;
 class replicated_instance;
 class saga_service;
 class session;
 class session_core;
+
+namespace backups {
+class service;
+}  // namespace backups
 
 namespace monitor {
 class records;
@@ -84,7 +91,9 @@ struct instance::shared_state {
     std::map<std::string, std::string> given;     ///< settings of who opened it, by name
     sql::configuration configuration;             ///< before what is opened by it
     std::unique_ptr<monitor::records> monitored;  ///< before the replica and the shard, which report to it
-    late_pointer<cluster::replica> replica;       ///< null while the log is this machine's
+    access::login_tickets tickets;
+    reload_listeners reloads;
+    late_pointer<cluster::replica> replica;  ///< null while the log is this machine's
     /// Where opening fails half-way, the shard ends before the replica, which may have its log.
     struct closing {
         data_directory::engine& of;
@@ -125,6 +134,9 @@ struct instance::shared_state {
     std::int64_t opened_at = 0;                ///< µs since 2000-01-01 UTC
     std::atomic<std::int64_t> reloaded_at{0};  ///< It is 0 until the configuration is read a second time.
     reader_barriers barriers{shard->changes()};
+    std::shared_ptr<backups::service> backup_service;  ///< It is null unless the archive is a repository.
+    std::shared_ptr<repeating_task>
+        key_rotation;  ///< It finishes a rotation of the data keys that a stop has interrupted.
 
     /// Reads the configuration again, and tells the shard. Sessions take it over at their next transaction.
     bool reload();
@@ -139,6 +151,7 @@ private:
     exec::stored_catalog& open_catalog(instance_options const& options);
     void join_group(instance_options const& options);
     void tell_group_rules();
+    void start_tasks(instance_options const& options);
 };
 
 }  // namespace phantomdb::sql

@@ -6,6 +6,7 @@
 #include <phantomdb/functions/index_routines.hpp>
 #include <phantomdb/instance/backup.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/net/tls_policy.hpp>
 #include <phantomdb/sql/recovery_target.hpp>
 #include <phantomdb/table/stored_catalog.hpp>
 
@@ -26,8 +27,19 @@ backup_facts backup_directory(std::filesystem::path const& directory, std::strin
 /// Makes `directory`, which does not exist or is empty, from a backup. It is built beside, or in it where it exists (with
 /// ".restoring" in its name), compared with the backup, opened, and then renamed: on error nothing is left. Throws duplicate_file where there is something
 /// in `directory`, data_corrupted where the backup is damaged, feature_not_supported for another format, disk_full, io_error.
+/// If `file` is the URL of a repository, the restore chooses one of its backups and replays its WAL.
 backup_facts restore_directory(std::string const& file, std::filesystem::path const& directory,
-                               step_progress const& progress = {}, recovery_target const& target = {});
+                               step_progress const& progress = {}, recovery_target const& target = {},
+                               net::tls_policy const& policy = {});
+
+/// Does the same from one given backup of a repository. `id` means nothing for a file.
+backup_facts restore_backup(std::string const& file, std::uint64_t id, std::filesystem::path const& directory,
+                            step_progress const& progress, recovery_target const& recovery,
+                            net::tls_policy const& policy);
+
+/// Makes `directory` an encrypted copy of a single server's directory, which nobody has open. Throws as `restore_directory`.
+backup_facts encrypt_directory(std::string const& source, std::filesystem::path const& directory, key_source const& key,
+                               step_progress const& progress = {});
 
 struct check_report {
     /// `object` is a file with an offset, a table, an index …

@@ -5,11 +5,16 @@
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/groups/group_replay.hpp>
 #include <phantomdb/instance/backup_steps.hpp>
+#include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
+#include <phantomdb/sql/backups/archives.hpp>
+#include <phantomdb/sql/backups/chunked_backup.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/shards/founding.hpp>
+#include <phantomdb/sql/tls_settings.hpp>
 #include <phantomdb/storage/image.hpp>
+#include <phantomdb/storage/sealed_lines.hpp>
 #include <phantomdb/table/consistency.hpp>
 #include <phantomdb/table/feed/restore_history.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
@@ -36,6 +41,7 @@ mvcc::shard_options by_hand() {
 }
 
 void require_database(env::native& environment, std::string const& directory) {
+    encryption::unlock(directory, nullptr);
     if (environment.exists(env::join(directory, "store")) || environment.exists(env::join(directory, "log"))) return;
     throw error(errc::undefined_file, "there is no database in \"" + directory + "\"");
 }
@@ -48,8 +54,11 @@ bool has_raft_groups(env::native& environment, std::string const& directory) {
 /// A database that nobody has open. That of a node is what the node knows to be committed; it stays on its own disk as it is.
 std::unique_ptr<mvcc::local_shard> open_at_rest(env::native& environment, std::string const& directory) {
     auto how = by_hand();
-    if (!cluster::is_node(environment, directory))
-        return mvcc::local_shard::open(directory, log_archive::as_chosen(directory, std::move(how)));
+    if (!cluster::is_node(environment, directory)) {
+        bool const has_url = log_archive::is_url(log_archive::folder_of(directory));
+        auto const policy = has_url ? tls_policy_of(configuration(directory, {})) : net::tls_policy();
+        return mvcc::local_shard::open(directory, backups::with_archiving(directory, policy, std::move(how)));
+    }
     storage::lsn_type applied = 0;
     how.open_log = [&](storage::lsn_type from) {
         applied = from;
@@ -102,37 +111,43 @@ bool has_room_for_restore(env::native& environment, std::string const& directory
     auto names = environment.list(directory);
     bool const left = std::erase(names, site_name) > 0;
     std::erase(names, "lost+found");
-    if (left && names == std::vector<std::string>{"log"}) {
-        std::filesystem::remove_all(env::join(directory, "log"));
-        names.clear();
+    auto const is_moved_early = [](std::string const& name) {
+        return name == "log" || name.starts_with(env::key_file_name);
+    };
+    if (left && std::ranges::all_of(names, is_moved_early)) {
+        for (std::string const& name : std::exchange(names, {}))
+            std::filesystem::remove_all(env::join(directory, name));
     }
     return names.empty();
 }
 
 /// Moves what was built in a directory to its place there. The store comes last: a log without it is refused, as incomplete.
 void move_up(env::native& environment, building_site const& site, std::string const& directory) {
-    std::string const log = env::join(directory, "log");
-    environment.rename(site.in("log"), log);
+    auto names = environment.list(site.path());
+    std::erase_if(names, [](std::string const& name) {
+        return name == "log" || name == "store" || name == "lock" || name == "temp";
+    });
+    names.insert(names.begin(), "log");
     try {
+        for (std::string const& name : names) environment.rename(site.in(name), env::join(directory, name));
         environment.sync_directory(directory);
         environment.rename(site.in("store"), env::join(directory, "store"));
     } catch (...) {
-        std::error_code ignored;
-        std::filesystem::remove_all(log, ignored);
+        for (std::string const& name : names) env::remove_tree(env::join(directory, name));
         throw;
     }
     environment.sync_directory(directory);
 }
 
 /// Puts an image into a store in batches, in the order of the keys. Memory stays bounded: what was loaded is made durable.
-void load(env::native& environment, std::string const& file, std::string const& into, step_progress const& progress) {
+void load(env::native& environment, backup_content const& backup, std::string const& into,
+          step_progress const& progress) {
     constexpr std::size_t batch_bytes = std::size_t{1} << 20, between_checkpoints = std::size_t{64} << 20;
     storage::database_store store(environment, into, streaming_options());
-    storage::image_chain<env::native> reader(environment, file);
     storage::write_batch batch;
     std::size_t since_checkpoint = 0;
     auto const apply = [&] {
-        store.apply(batch, reader.lsn());
+        store.apply(batch, backup.facts.lsn);
         since_checkpoint += batch.bytes().size();
         batch.clear();
         while (store.maintain()) {
@@ -141,7 +156,7 @@ void load(env::native& environment, std::string const& file, std::string const& 
         store.checkpoint();
         since_checkpoint = 0;
     };
-    reader.read_entries(
+    backup.read(
         [&](std::string_view key, std::string_view value) {
             batch.put(key, value);
             if (batch.bytes().size() >= batch_bytes) apply();
@@ -149,6 +164,52 @@ void load(env::native& environment, std::string const& file, std::string const& 
         progress_of_step(progress, "loading"));
     apply();
     store.checkpoint();
+}
+
+/// Returns the path without trailing separators. Throws `duplicate_file` unless it is free.
+std::string require_empty_target(std::filesystem::path const& directory) {
+    env::native environment;
+    std::string target = directory.string();
+    while (target.size() > 1 && (target.back() == '/' || target.back() == std::filesystem::path::preferred_separator))
+        target.pop_back();
+    if (!environment.exists(target) || has_room_for_restore(environment, target)) return target;
+    throw error(errc::duplicate_file, "directory \"" + target + "\" is not empty")
+        .with_hint("A backup is restored to a directory that does not exist or is empty.");
+}
+
+/// Loads and compares the backup under a temporary name, has `finish` add the WAL, and renames the result.
+void build_directory(std::string const& target, backup_content const& backup, key_source const* key,
+                     step_progress const& progress, function_ref<void(building_site const&)> finish) {
+    env::native environment;
+    // A directory that exists may be where a disk is mounted, and its parent nobody's business.
+    bool const inside = environment.exists(target);
+    building_site site(environment, inside ? env::join(target, site_name) : target + site_name);
+    auto const keys = encryption::unlock(site.path(), key);
+    load(environment, backup, site.in("store"), progress);
+    {
+        storage::database_store const store(environment, site.in("store"), streaming_options());
+        auto const found = storage::facts_of_snapshot(store.snapshot(), progress_of_step(progress, "comparing"));
+        if (!same_content(backup.facts, found)) {
+            throw error(errc::data_corrupted, "what was restored from \"" + backup.name + "\" is not what it holds")
+                .with_detail("It has " + std::to_string(found.entries) + " entries, the backup " +
+                             std::to_string(backup.facts.entries) + ".");
+        }
+    }
+    finish(site);
+    if (inside) return move_up(environment, site, target);
+    environment.rename(site.path(), target);
+    site.keep();
+    environment.sync_directory(env::parent(target));
+}
+
+backup_content verified_file(std::string const& file, key_source const* key, step_progress const& progress) {
+    auto read = [file, key](backup_content::visitor visit, storage::image_progress const& report) {
+        env::native environment;
+        storage::image_chain(environment, file, key).read_entries(visit, report);
+    };
+    env::native environment;
+    return {file, verify_backup(environment, file, progress_of_step(progress, "checking the backup"), key),
+            std::move(read)};
 }
 
 /// Only where other databases may know this one.
@@ -204,44 +265,49 @@ backup_facts backup_directory(std::filesystem::path const& directory, std::strin
 }
 
 backup_facts restore_directory(std::string const& file, std::filesystem::path const& directory,
-                               step_progress const& progress, recovery_target const& recovery) {
-    if (recovery.until && recovery.archive.empty())
-        throw error(errc::invalid_parameter_value, "a restore to a time needs an archive");
-    env::native environment;
-    std::string target = directory.string();
-    while (target.size() > 1 && (target.back() == '/' || target.back() == std::filesystem::path::preferred_separator))
-        target.pop_back();
-    // A directory that exists may be where a disk is mounted, and its parent nobody's business.
-    bool const inside = environment.exists(target);
-    if (inside && !has_room_for_restore(environment, target)) {
-        throw error(errc::duplicate_file, "directory \"" + target + "\" is not empty")
-            .with_hint("A backup is restored to a directory that does not exist or is empty.");
-    }
-    auto const facts = verify_backup(environment, file, progress_of_step(progress, "checking the backup"));
-    backup_facts restored{facts.lsn, facts.entries, facts.bytes};
-    std::unique_ptr<log_archive::archive_replay> later;
-    if (!recovery.archive.empty())
-        later = log_archive::open_replay(recovery.archive.string(), file, facts, recovery.until,
-                                         progress_of_step(progress, "checking the archive"));
-    building_site site(environment, inside ? env::join(target, site_name) : target + site_name);
-    load(environment, file, site.in("store"), progress);
-    {
-        storage::database_store const store(environment, site.in("store"), streaming_options());
-        auto const found = storage::facts_of_snapshot(store.snapshot(), progress_of_step(progress, "comparing"));
-        if (!same_content(facts, found)) {
-            throw error(errc::data_corrupted, "what was restored from \"" + file + "\" is not what it holds")
-                .with_detail("It has " + std::to_string(found.entries) + " entries, the backup " +
-                             std::to_string(facts.entries) + ".");
+                               step_progress const& progress, recovery_target const& recovery,
+                               net::tls_policy const& policy) {
+    if (!log_archive::is_url(file)) return restore_backup(file, 0, directory, progress, recovery, policy);
+    backups::repository home({file, policy, recovery.key});
+    std::exception_ptr damage;
+    for (std::uint64_t const id : backups::backups_before(home, recovery.until)) {
+        try {
+            return restore_backup(file, id, directory, progress, recovery, policy);
+        } catch (error const& failure) {
+            if (failure.code != errc::data_corrupted) throw;
+            if (!damage) damage = std::current_exception();
+            if (progress) progress(failure.message + "; looking for an earlier backup", 0, 0);
         }
     }
-    if (later) {
-        storage::database_store store(environment, site.in("store"), streaming_options());
-        later->apply_to(store, progress_of_step(progress, "replaying the archive"));
-        restored.lsn = later->lsn();
-        restored.reached = log_archive::text_of(later->reached());
-    }
-    storage::begin_log(environment, site.in("log"), restored.lsn);
-    {
+    std::rethrow_exception(damage);
+}
+
+backup_facts restore_backup(std::string const& file, std::uint64_t id, std::filesystem::path const& directory,
+                            step_progress const& progress, recovery_target const& recovery,
+                            net::tls_policy const& policy) {
+    bool const is_repository = log_archive::is_url(file);
+    backups::repository_address const archive{is_repository ? file : recovery.archive.string(), policy, recovery.key};
+    if (is_repository && !recovery.archive.empty())
+        throw error(errc::invalid_parameter_value, "a restore from object storage takes no second archive");
+    if (recovery.until && archive.url.empty())
+        throw error(errc::invalid_parameter_value, "a restore to a time needs an archive");
+    std::string const target = require_empty_target(directory);
+    auto const home = is_repository ? std::make_unique<backups::repository>(archive) : nullptr;
+    backup_content const backup = home ? backups::content_of(*home, backups::read_manifest(*home, id))
+                                       : verified_file(file, recovery.key.get(), progress);
+    backup_facts restored{backup.facts.lsn, backup.facts.entries, backup.facts.bytes};
+    auto const later = archive.url.empty() ? nullptr
+                                           : backups::open_replay(archive, backup, recovery.until,
+                                                                  progress_of_step(progress, "checking the archive"));
+    build_directory(target, backup, recovery.key.get(), progress, [&](building_site const& site) {
+        env::native environment;
+        if (later) {
+            storage::database_store store(environment, site.in("store"), streaming_options());
+            later->apply_to(store, progress_of_step(progress, "replaying the archive"));
+            restored.lsn = later->lsn();
+            restored.reached = log_archive::text_of(later->reached());
+        }
+        storage::begin_log(environment, site.in("log"), restored.lsn);
         auto const shard = mvcc::local_shard::open(site.path(), by_hand());
         exec::stored_catalog catalog([&] { return shard->begin(); });
         note_restore(*shard, *catalog.current());
@@ -249,15 +315,44 @@ backup_facts restore_directory(std::string const& file, std::filesystem::path co
         erase_former_cluster(*shard);
         if (recovery.until) restored.disabled_subscriptions = disable_subscriptions(*shard, catalog);
         shard->checkpoint();
-    }
-    if (inside) {
-        move_up(environment, site, target);
-        return restored;
-    }
-    environment.rename(site.path(), target);
-    site.keep();
-    environment.sync_directory(env::parent(target));
+    });
     return restored;
+}
+
+backup_facts encrypt_directory(std::string const& source, std::filesystem::path const& directory, key_source const& key,
+                               step_progress const& progress) {
+    env::native environment;
+    if (encryption::is_encrypted(source))
+        throw error(errc::object_not_in_prerequisite_state, "directory \"" + source + "\" is already encrypted");
+    require_database(environment, source);
+    if (cluster::is_node(environment, source)) {
+        throw error(errc::feature_not_supported, "--encrypt does not convert the directory of a node")
+            .with_hint(
+                "Start the node with an empty directory and a key. It copies the database from the other nodes.");
+    }
+    std::string const target = require_empty_target(directory);
+    if (env::real_path(target).starts_with(env::join(env::real_path(source), "")))
+        throw error(errc::invalid_parameter_value, "the encrypted directory cannot be inside the plain one");
+    auto const shard = open_at_rest(environment, source);
+    storage::database_snapshot const snapshot = backup_snapshot(*shard);
+    backup_content content = snapshot_content(snapshot);
+    content.facts = storage::facts_of_snapshot(snapshot, progress_of_step(progress, "reading"));
+    build_directory(target, content, &key, progress, [&](building_site const& site) {
+        storage::begin_log(environment, site.in("log"), content.facts.lsn);
+        storage::reseal_line_files(env::join(source, "audit"), site.in("audit"));
+        for (std::string const& name : environment.list(source)) {
+            constexpr std::string_view suffixes[] = {".conf", ".crl", ".crt",
+                                                     ".key",  ".pem", "tsearch_data"};  // Other files may hold data.
+            if (std::ranges::none_of(suffixes, [&](auto suffix) { return name.ends_with(suffix); })) continue;
+            std::filesystem::copy(
+                env::join(source, name), site.in(name),
+                std::filesystem::copy_options::recursive | std::filesystem::copy_options::copy_symlinks);
+            if (name.ends_with(".conf") && !std::filesystem::is_symlink(site.in(name)))
+                environment.open(site.in(name), env::open_mode::write).sync();
+        }
+        environment.sync_directory(site.path());
+    });
+    return {content.facts.lsn, content.facts.entries, shard->store_statistics().file_bytes};
 }
 
 namespace {

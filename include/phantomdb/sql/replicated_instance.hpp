@@ -11,6 +11,7 @@
 #include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/archive/groups/archiver.hpp>
+#include <phantomdb/instance/archive/groups/group_archive.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
@@ -38,6 +39,9 @@
 
 namespace phantomdb::sql {
 
+/// Returns null unless the node archives. It is defined in instance.ipp.
+std::unique_ptr<log_archive::group_archive> node_archive_of(instance::shared_state const& shared);
+
 /// Returns what the configuration says about the stores of the other Raft groups. It is defined in instance.ipp.
 cluster::replica_host_settings replica_host_settings_of(instance::shared_state const& shared);
 
@@ -55,8 +59,10 @@ public:
             if (groups().is_active()) link->node_attachment = &sequence_blocks_;
             return link;
         });
-        archiver_ = log_archive::group_archiver::open(shard_.directory(), replica_,
+        archiver_ = log_archive::group_archiver::open(node_archive_of(shared), replica_,
                                                       replica_host_settings_of(shared).shard.on_background_event);
+        groups().serve(cluster::group_request_kind::login,
+                       [&shared](auto&, std::string_view body, auto) { return shared.tickets.issue(body); });
         if (archiver_) archive_floor_ = archiver_->attach(cluster::root_group, shard_);
         cluster::serve_pieces(groups(), [this](auto const&... asked) { return answer_piece(asked...); });
     }

@@ -126,6 +126,8 @@ class portal;  // a bound statement on its way, possibly suspended
 
 class replication_link;  // sql/replication/wal_sender.hpp
 
+struct client_identity;  // sql/access/client_identity.hpp
+
 struct session_options {
     std::string database = "postgres";
     std::string user = "postgres";
@@ -142,6 +144,7 @@ struct session_options {
     bool is_replication = false;
     /// It gets the path and size of each temporary file that `log_temp_files` selects, possibly after the session has ended.
     std::function<void(std::string_view path, std::uint64_t bytes)> on_temporary_file{};
+    std::shared_ptr<client_identity const> identity{};  ///< A server sets it.
 };
 
 /// What a session's settings ask of the server it runs in.

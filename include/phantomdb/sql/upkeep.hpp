@@ -33,6 +33,10 @@ void backup_changes(sql::instance const& data, std::filesystem::path const& file
 /// F0001 while the directory is open, 58P02 if `folder` holds something else, 0A000 for a node of a cluster.
 void archive_log(std::filesystem::path const& directory, std::filesystem::path const& folder);
 
+/// The same for an encrypted directory. Either form takes a URL, as docs/operations/object-storage.md describes.
+void archive_log(std::filesystem::path const& directory, std::string const& url,
+                 std::shared_ptr<key_source const> const& key);
+
 /// As `restore`, and then applies the commits of an archive. 22023 for a time out of reach, 55000 for another backup's archive.
 void recover(std::filesystem::path const& file, std::filesystem::path const& directory, recovery_target const& target,
              upkeep_progress const& progress = {});

@@ -1,6 +1,9 @@
 #include <phantomdb/instance/archive/groups/folder.hpp>
+#include <phantomdb/instance/encryption.hpp>
+#include <phantomdb/sql/backups/archives.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/tls_settings.hpp>
 #include <phantomdb/sql/upkeep.hpp>
 
 namespace phantomdb {
@@ -20,7 +23,15 @@ void backup_changes(sql::instance const& data, std::filesystem::path const& file
 }
 
 void archive_log(std::filesystem::path const& directory, std::filesystem::path const& folder) {
-    log_archive::choose_for_server(directory.string(), folder.string());
+    archive_log(directory, folder.string(), nullptr);
+}
+
+void archive_log(std::filesystem::path const& directory, std::string const& url,
+                 std::shared_ptr<key_source const> const& key) {
+    auto const keys = encryption::unlock(directory.string(), key.get());
+    auto const policy =
+        log_archive::is_url(url) ? sql::tls_policy_of(sql::configuration(directory.string(), {})) : net::tls_policy();
+    sql::backups::choose_archive(directory.string(), url, policy);
 }
 
 void recover(std::filesystem::path const& file, std::filesystem::path const& directory, recovery_target const& target,

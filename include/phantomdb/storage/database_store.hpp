@@ -129,6 +129,8 @@ public:
     bool maintain();
     void merge_fully(std::uint32_t object, function_ref<void()> step);
     bool move_to_front(std::uint64_t most_bytes, function_ref<void(function_ref<void()>)> as_writer);
+    void reseal(std::uint32_t first_key, function_ref<void(function_ref<void()>)> as_writer, function_ref<void()> step,
+                function_ref<void()> write_checkpoint);
     void refresh();
     void tune(store_options const& options);
     std::optional<error> refusal() const;

@@ -131,6 +131,10 @@ void database_store::merge_fully(std::uint32_t object, function_ref<void()> step
 bool database_store::move_to_front(std::uint64_t most_bytes, function_ref<void(function_ref<void()>)> as_writer) {
     return engines_->move_to_front(most_bytes, as_writer);
 }
+void database_store::reseal(std::uint32_t first_key, function_ref<void(function_ref<void()>)> as_writer,
+                            function_ref<void()> step, function_ref<void()> write_checkpoint) {
+    engines_->reseal(first_key, as_writer, step, write_checkpoint);
+}
 void database_store::refresh() { engines_->refresh(); }
 void database_store::tune(store_options const& options) { engines_->tune(options); }
 std::optional<error> database_store::refusal() const { return engines_->refusal(); }

@@ -8,6 +8,8 @@
 /// Each checksum goes on from the one before it: a block's covers the header's bytes and all entries up to its own last one, the
 /// end's the count too. So nothing can be changed, left out or exchanged, and the last block's checksum stands for all of the content.
 ///
+/// The image of an encrypted database is the content of a file of sealed_file.hpp.
+///
 /// An image is written under another name, synced and then renamed: a file that has its name is complete.
 #pragma once
 
@@ -16,6 +18,7 @@
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/env/environment.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
+#include <phantomdb/storage/sealed_file.hpp>
 
 #include <algorithm>
 #include <cstdint>
@@ -112,33 +115,26 @@ image_facts for_each_image_block(Snapshot const& snapshot, image_progress const&
 
 template <env::environment Environment, class Blocks>
 image_facts write_image_file(Environment& environment, std::string const& path, std::string_view header,
-                             Blocks&& for_each_block) {
+                             env::key_ring* ring, Blocks&& for_each_block) {
     std::string const unfinished = path + ".unfinished";
     image_facts facts;
     try {
-        auto file = environment.open(unfinished, env::open_mode::create);
-        std::uint64_t offset = 0;
-        auto const write = [&](std::string_view bytes) {
-            file.write_at(offset, bytes);
-            env::pace_writeback(file, offset, bytes.size());
-            offset += bytes.size();
-        };
-        write(header);
+        sealed_file_writer file(environment.open(unfinished, env::open_mode::create), ring);
+        file.append(header);
         std::string frame;
         facts = for_each_block([&](std::string_view block, std::uint32_t checksum) {
             frame.clear();
             codec::append_fixed(frame, static_cast<std::uint32_t>(block.size()));
             codec::append_fixed(frame, checksum);
-            write(frame);
-            write(block);
+            file.append(frame);
+            file.append(block);
         });
         std::string end;
         codec::append_fixed(end, std::uint32_t{0});
         codec::append_fixed(end, image_end_checksum(facts.checksum, facts.entries));
         codec::append_fixed(end, facts.entries);
-        write(end);
-        file.sync();
-        facts.bytes = offset;
+        file.append(end);
+        facts.bytes = file.finish();
         environment.rename(unfinished, path);
     } catch (...) {
         try {
@@ -161,11 +157,12 @@ image_facts facts_of_snapshot(Snapshot const& snapshot, image_progress const& pr
 
 /// Writes what `snapshot` shows to the file `path`, durably, in the place of what has that name. Progress is counted in entries.
 /// Throws disk_full, io_error, and what `progress` throws; then `path` is as it was. One at a time for a path; any thread;
-/// writers of the store go on meanwhile.
+/// writers of the store go on meanwhile. Without a `ring`, it uses the keys of the directory that `path` is in, if any.
 template <env::environment Environment, store_snapshot Snapshot>
 image_facts write_image(Environment& environment, std::string const& path, Snapshot const& snapshot,
-                        image_progress const& progress = {}) {
+                        image_progress const& progress = {}, env::key_ring* ring = nullptr) {
     return detail::write_image_file(environment, path, detail::image_header(snapshot.lsn()),
+                                    ring != nullptr ? ring : env::keys_of(path).get(),
                                     [&](auto&& use) { return detail::for_each_image_block(snapshot, progress, use); });
 }
 
@@ -175,8 +172,12 @@ class image_reader {
 public:
     /// Throws io_error where there is no such file, data_corrupted where its header is damaged or another file's,
     /// feature_not_supported for a format of another version.
-    image_reader(Environment& environment, std::string path, std::uint32_t other_format = detail::image_format)
-        : path_(std::move(path)), file_(environment.open(path_, env::open_mode::read)), size_(file_.size()) {
+    image_reader(Environment& environment, std::string path, std::uint32_t other_format = detail::image_format,
+                 key_source const* key = nullptr)
+        : path_(std::move(path)),
+          file_(environment.open(path_, env::open_mode::read), path_,
+                key != nullptr ? key : key_source_of(path_).get()),
+          size_(file_.size()) {
         std::string const header(read(detail::image_header_bytes));
         if (!header.starts_with(detail::image_magic)) {
             throw error(errc::data_corrupted, "file \"" + path_ + "\" is not a backup file or snapshot, or is damaged");
@@ -258,7 +259,7 @@ private:
     }
 
     std::string path_;
-    typename Environment::file_type file_;
+    sealed_file_reader<typename Environment::file_type> file_;
     std::uint64_t size_, offset_ = 0;
     std::string bytes_, last_key_;
     std::string_view block_;  // what is left of it, in `bytes_`

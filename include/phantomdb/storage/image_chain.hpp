@@ -28,8 +28,8 @@ public:
     static constexpr std::size_t most_files = 500;
 
     /// Throws as `image_reader`; undefined_file for a base that is missing.
-    image_chain(Environment& environment, std::string const& path) : path_(path) {
-        for (std::string file = path; !file.empty();) file = open(environment, file);
+    image_chain(Environment& environment, std::string const& path, key_source const* key = nullptr) : path_(path) {
+        for (std::string file = path; !file.empty();) file = open(environment, file, key);
         facts_ = {lsn(), 0, codec::crc32c(detail::image_header(lsn())), 0};
         for (std::size_t age = 0; age < links_.size(); ++age) advance(age);
     }
@@ -85,9 +85,9 @@ private:
     };
 
     /// Returns the path of the file's base, or nothing for a full image.
-    std::string open(Environment& environment, std::string const& file) {
+    std::string open(Environment& environment, std::string const& file, key_source const* key) {
         if (links_.size() == most_files) throw_mismatch();  // files were renamed into a circle
-        links_.push_back({image_reader<Environment>(environment, file, detail::increment_format)});
+        links_.push_back({image_reader<Environment>(environment, file, detail::increment_format, key)});
         link& last = links_.back();
         if (!last.reader.is_increment()) return {};
         slice head;
@@ -133,8 +133,9 @@ private:
 /// file. Throws as `write_image` and `image_chain`, and program_limit_exceeded for a chain that is full.
 template <env::environment Environment, store_snapshot Snapshot>
 image_facts write_increment(Environment& environment, std::string const& path, std::string const& base,
-                            Snapshot const& snapshot, image_progress const& progress = {}) {
-    image_chain<Environment> earlier(environment, base);
+                            Snapshot const& snapshot, image_progress const& progress = {},
+                            env::key_ring* ring = nullptr) {
+    image_chain<Environment> earlier(environment, base, ring != nullptr ? ring->source().get() : nullptr);
     if (earlier.files() == earlier.most_files) {
         throw error(errc::program_limit_exceeded,
                     "a chain of backups has at most " + std::to_string(earlier.most_files) + " files")
@@ -168,7 +169,7 @@ image_facts write_increment(Environment& environment, std::string const& path, s
         }
         return blocks.finish();
     };
-    facts.bytes = detail::write_image_file(environment, path, header, differences).bytes;
+    facts.bytes = detail::write_image_file(environment, path, header, ring, differences).bytes;
     return facts;
 }
 

@@ -14,6 +14,7 @@
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/env/key_ring.hpp>
 #include <phantomdb/storage/commit_log.hpp>
 #include <phantomdb/storage/log_check.hpp>
 #include <phantomdb/storage/log_lookup.hpp>
@@ -65,10 +66,13 @@ public:
         last_ = kept_ = written_ = durable_ = found.last;
         writer_.go_on_in(std::move(found.newest));
         writer_.write_marker(end_.offset, kept_);
+        enrollment_ = env::enroll_for_rotation(files_.directory(),
+                                               [this](std::uint32_t, function_ref<void()> step) { reseal(step); });
     }
     local_log(local_log const&) = delete;
     local_log& operator=(local_log const&) = delete;
     ~local_log() {
+        enrollment_.reset();
         bool const all_durable = pending_.empty() && durable_ == kept_ && writer_.segment() == end_.segment;
         if (poison_ == nullptr && all_durable) writer_.write_marker(end_.offset, kept_);
     }
@@ -82,8 +86,10 @@ public:
                              std::to_string(most_payload) + ".")
                 .with_hint("Commit in smaller steps.");
         }
-        std::uint32_t const checksum = codec::crc32c(payload);
-        std::uint64_t const size = detail::padded(detail::record_header_bytes + payload.size());
+        detail::log_sealing const& sealing = files_.sealing();
+        std::uint32_t checksum = sealing ? 0 : codec::crc32c(payload);
+        std::uint64_t const size =
+            detail::padded(detail::record_header_bytes + payload.size() + sealing.overhead_bytes());
         std::lock_guard const hold(mutex_);
         refuse_if_poisoned();
         for (lsn_type const earlier : builds_on) throw_if_refused(earlier);
@@ -91,9 +97,14 @@ public:
             rotate_next_ || (end_.offset > detail::segment_header_bytes && end_.offset + size > options_.segment_bytes);
         // What needs memory comes first, so that an append without memory has changed nothing.
         refused_.reserve(refused_.size() + 1);
+        position const at = rotate ? position{end_.segment + 1, detail::segment_header_bytes} : end_;
+        detail::segment_identity const identity = rotate ? files_.fresh_identity(at.segment) : identity_;
+        std::string sealed;
+        if (sealing) [[unlikely]] {
+            payload = sealed = sealing.seal(identity, last_ + 1, at.offset, payload);
+            checksum = codec::crc32c(payload);
+        }
         if (rotate || pending_.empty()) {
-            position const at = rotate ? position{end_.segment + 1, detail::segment_header_bytes} : end_;
-            detail::segment_identity const identity = rotate ? files_.fresh_identity(at.segment) : identity_;
             group fresh{at, identity, rotate, kept_, last_ + 1, 0, {}};
             fresh.bytes.reserve(size);
             pending_.reserve(pending_.size() + 1);
@@ -148,8 +159,10 @@ public:
             if (i + 1 < segments.size() && segments[i + 1].previous < from) continue;
             std::string const bytes = files_.read(segments[i].number);
             lsn_type last = segments[i].previous;
+            std::string buffer;
             detail::scan(bytes, segments[i].identity, last, [&](detail::log_record const& record) {
-                if (record.lsn >= from && record.lsn <= upto) reader(record.lsn, record.payload);
+                if (record.lsn >= from && record.lsn <= upto)
+                    reader(record.lsn, files_.sealing().open(segments[i], record, buffer));
             });
         }
     }
@@ -335,6 +348,38 @@ private:
         }
     }
 
+    /// Writes all segments again with the current key. Commits wait while the newest one is replaced.
+    void reseal(function_ref<void()> step) {
+        std::lock_guard const keeps_segments(truncating_);
+        std::uint64_t const newest = reseal_newest();
+        for (std::uint64_t const number : files_.numbers_on_disk()) {
+            if (number >= newest) break;
+            step();
+            files_.write_resealed(number);
+            files_.install_resealed(number);
+        }
+    }
+
+    std::uint64_t reseal_newest() {
+        std::unique_lock hold(mutex_);
+        progress_.wait(hold, [this] { return !busy_; });
+        refuse_if_poisoned();
+        busy_ = true;
+        write_pending(hold, true);  // These records may have an earlier key.
+        busy_ = false;
+        progress_.notify_all();
+        refuse_if_poisoned();
+        std::uint64_t const number = writer_.segment(), size = files_.write_resealed(number);
+        try {
+            files_.install_resealed(number);
+            writer_.go_on_in(files_.open(number, writer_.identity(), size));
+        } catch (...) {
+            poison(std::current_exception());  // It is not known which file has the segment's name.
+            throw;
+        }
+        return number;
+    }
+
     void forget_closed(std::uint64_t number) {
         if (auto const closed = closed_.extract(number)) closed_bytes_ -= closed.mapped();
     }
@@ -369,6 +414,7 @@ private:
     log_statistics statistics_;
 
     segment_writer<typename Environment::file_type> writer_;
+    std::shared_ptr<void> enrollment_;
 };
 
 }  // namespace phantomdb::storage

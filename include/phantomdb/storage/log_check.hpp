@@ -26,6 +26,15 @@ inline void verify_segment(std::string const& path, std::string_view bytes, std:
     };
     auto const header = parse_header(bytes, number);
     if (!header || header->previous != last) report(0, "the header of the segment is damaged");
+    if (log_sealing const sealing(env::parent(path)); sealing && header) {
+        try {
+            std::string buffer;
+            lsn_type scanned = header->previous;
+            scan(bytes, identity, scanned, [&](log_record const& record) { sealing.open(*header, record, buffer); });
+        } catch (error const& failure) {
+            report(0, failure.message);
+        }
+    }
     std::uint64_t offset = segment_header_bytes;
     while (last < held) {
         std::optional<log_record> record;
@@ -99,7 +108,8 @@ template <env::environment Environment>
 void begin_log(Environment& environment, std::string const& directory, lsn_type after) {
     env::create_own_directory(environment, directory);
     auto file = environment.open(env::join(directory, detail::segment_name(1)), env::open_mode::create);
-    file.write_at(0, detail::make_header({1, after, detail::fresh_identity(environment, 1)}));
+    file.write_at(
+        0, detail::make_header({1, after, detail::fresh_identity(environment, 1), env::keys_of(directory) != nullptr}));
     file.sync();
     environment.sync_directory(directory);
 }

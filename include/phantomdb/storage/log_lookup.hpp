@@ -46,7 +46,7 @@ private:
             return error(errc::data_corrupted,
                          "WAL file \"" + path + "\" is damaged at offset " + std::to_string(offset));
         };
-        std::string window;
+        std::string window, buffer;
         auto const bytes_here = [&](std::uint64_t size) {
             if (offset + size > window_offset + window.size()) {
                 if (offset + size > file.size()) throw damage();
@@ -64,9 +64,10 @@ private:
             lsn = codec::load_fixed<std::uint64_t>(header + 8);
             if (offset / window_bytes != next_offset / window_bytes) offsets_.emplace(lsn, offset);
             if (lsn >= first) {
-                auto const record = detail::parse_record(bytes_here(size), segment.identity);
+                auto record = detail::parse_record(bytes_here(size), segment.identity);
                 if (!record) throw damage();
-                if (!visit(lsn, record->payload)) return false;
+                record->offset = offset;
+                if (!visit(lsn, files_.sealing().open(segment, *record, buffer))) return false;
             }
             offset = next_offset;
         }

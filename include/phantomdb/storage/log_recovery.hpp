@@ -99,11 +99,13 @@ public:
 
 private:
     void read(detail::segment const& segment, std::string_view bytes) {
+        files_.sealing().require_same_kind(segment);
+        std::string buffer;
         reading_ = segment;
         last_ = segment.previous;
         end_ = detail::scan(bytes, segment.identity, last_, [&](detail::log_record const& record) {
             proven_ = std::max(proven_, record.synced);
-            if (record.lsn > after_ && replay_) replay_(record.lsn, record.payload);
+            if (record.lsn > after_ && replay_) replay_(record.lsn, files_.sealing().open(segment, record, buffer));
         });
     }
 

@@ -13,6 +13,7 @@
 ///     marker    the header of a record without payload, with the LSN of the last record in both places; written behind it
 ///               when the log is opened and when it is closed, and overwritten by the next record
 ///
+/// Format 3 has encrypted payloads (log_sealing.hpp).
 /// Format 1, which is read and not made any more, has no salt: the header is … · u64 LSN · u32 CRC32C · 0, the salt in records 0.
 #pragma once
 
@@ -31,7 +32,7 @@ namespace phantomdb::storage {
 
 namespace detail {
 
-inline constexpr std::uint32_t segment_format = 2;
+inline constexpr std::uint32_t segment_format = 2, sealed_segment_format = 3;
 inline constexpr std::uint32_t segment_format_without_salt = 1;
 inline constexpr std::size_t segment_header_bytes = 32;
 inline constexpr std::size_t record_header_bytes = 32;
@@ -77,7 +78,8 @@ struct log_record {
     lsn_type lsn = 0;
     lsn_type synced = 0;
     std::string_view payload;
-    std::uint64_t size = 0;  ///< in the file
+    std::uint64_t size = 0;    ///< in the file
+    std::uint64_t offset = 0;  ///< `parse_record` leaves this to its caller.
 };
 
 /// The checksum of a record whose header is at `header`; the field of the checksum itself is left out.
@@ -121,12 +123,13 @@ struct segment {
     std::uint64_t number;
     lsn_type previous;  ///< the LSN before its first record
     segment_identity identity;
+    bool is_sealed = false;
 };
 
 /// The header, in the bytes of a file.
 inline std::string make_header(segment const& of) {
     std::string header(segment_magic);
-    codec::append_fixed(header, segment_format);
+    codec::append_fixed(header, of.is_sealed ? sealed_segment_format : segment_format);
     codec::append_fixed(header, epoch_of(of.identity));
     codec::append_fixed(header, of.previous);
     codec::append_fixed(header, static_cast<std::uint32_t>(static_cast<std::uint64_t>(of.identity) >> 32));
@@ -143,13 +146,14 @@ inline std::optional<segment> parse_header(std::string_view bytes, std::uint64_t
     std::size_t const size = salted ? 28 : 24;
     if (codec::crc32c(bytes.substr(0, size)) != codec::load_fixed<std::uint32_t>(bytes.data() + size))
         return std::nullopt;
-    if (salted && format != segment_format) {
+    if (salted && format != segment_format && format != sealed_segment_format) {
         throw error(errc::feature_not_supported, "the commit log has format " + std::to_string(format) +
                                                      ", which this version of PhantomDB does not support");
     }
     std::uint32_t const salt = salted ? codec::load_fixed<std::uint32_t>(bytes.data() + 24) : 0;
     if (codec::load_fixed<std::uint32_t>(bytes.data() + 12) != static_cast<std::uint32_t>(number)) return std::nullopt;
-    return segment{number, codec::load_fixed<std::uint64_t>(bytes.data() + 16), identity_of(number, salt)};
+    return segment{number, codec::load_fixed<std::uint64_t>(bytes.data() + 16), identity_of(number, salt),
+                   format == sealed_segment_format};
 }
 
 /// Gives the records of a segment to `use` and moves `last` along; the offset behind the last sound one.
@@ -157,8 +161,9 @@ template <class Use>
 std::uint64_t scan(std::string_view bytes, segment_identity identity, lsn_type& last, Use&& use) {
     std::uint64_t offset = segment_header_bytes;
     while (offset < bytes.size()) {
-        auto const record = parse_record(bytes.substr(offset), identity);
+        auto record = parse_record(bytes.substr(offset), identity);
         if (!record || record->lsn <= last) break;
+        record->offset = offset;
         use(*record);
         last = record->lsn;
         offset += record->size;

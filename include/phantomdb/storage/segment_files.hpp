@@ -17,6 +17,7 @@
 
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/storage/log_sealing.hpp>
 #include <phantomdb/storage/log_segment.hpp>
 
 #include <algorithm>
@@ -107,6 +108,7 @@ public:
     segment_files& operator=(segment_files const&) = delete;
 
     std::string const& directory() const { return directory_; }
+    detail::log_sealing const& sealing() const { return sealing_; }
     std::string path_of(std::uint64_t number) const { return env::join(directory_, detail::segment_name(number)); }
 
     /// All bytes of a segment's file.
@@ -134,6 +136,7 @@ public:
     std::vector<std::uint64_t> clear_up(lsn_type after) {
         std::vector<std::string> const names = environment_.list(directory_);
         std::vector<std::uint64_t> segments = numbers_in(names, detail::segment_prefix);
+        if (std::ranges::count(names, "resealed") != 0) environment_.remove(resealed_path());
         bool const anywhere = after == wherever_it_begins;
         if (anywhere) leftovers_ = take_below_gap(segments);
         std::vector<std::uint64_t> const unneeded = take_up_to(segments, anywhere ? 0 : after);
@@ -167,7 +170,8 @@ public:
 
     /// Begins a segment, in a spare file where there is one. Its header and its name are durable when it returns; where it throws,
     /// nothing is left of it.
-    segment_type begin(detail::segment const& next) {
+    segment_type begin(detail::segment next) {
+        next.is_sealed = static_cast<bool>(sealing_);
         std::string const path = path_of(next.number);
         std::optional<std::uint64_t> const spare = take_spare();
         std::string const made = spare ? spare_path_of(*spare) : path;
@@ -227,6 +231,33 @@ public:
         spares_.insert(spares_.end(), kept.begin(), kept.end());
     }
 
+    // ---- rotating keys ----
+
+    /// Returns the numbers of all segment files, also of those that could not be removed.
+    std::vector<std::uint64_t> numbers_on_disk() {
+        return numbers_in(environment_.list(directory_), detail::segment_prefix);
+    }
+
+    /// Writes a copy of a segment with the current key, and returns its size. Nobody may write or retire the segment.
+    std::uint64_t write_resealed(std::uint64_t number) {
+        std::string bytes = read(number);
+        sealing_.reseal(bytes, number);
+        environment_.remove(resealed_path());  // After a power cut, it may be another name of a segment.
+        try {
+            auto file = environment_.open(resealed_path(), env::open_mode::create);
+            file.write_at(0, bytes);
+            file.sync();
+        } catch (error const&) {
+            environment_.remove(resealed_path());
+            throw;
+        }
+        return bytes.size();
+    }
+    void install_resealed(std::uint64_t number) {
+        environment_.rename(resealed_path(), path_of(number));
+        sync_names();
+    }
+
     // ---- spare files ----
 
     /// Removes the spare files and keeps no further ones until there is room for a segment made afresh: for who met a full
@@ -258,6 +289,7 @@ public:
     }
 
 private:
+    std::string resealed_path() const { return env::join(directory_, "resealed"); }
     std::string spare_path_of(std::uint64_t number) const { return env::join(directory_, detail::spare_name(number)); }
 
     std::optional<std::uint64_t> take_spare() {
@@ -334,6 +366,7 @@ private:
 
     Environment& environment_;
     std::string const directory_;
+    detail::log_sealing const sealing_{directory_};
     std::uint64_t const segment_bytes_;
     std::atomic<std::uint64_t> made_{0}, recycled_{0};
 

@@ -126,7 +126,7 @@ private:
     std::uint64_t added_bytes_ = 0, next_check_bytes_ = 1024;  // Both count from the last spill.
     std::unique_ptr<budget> budget_;
     std::shared_ptr<write_runs const> runs_;
-    opaque<768 + 5 * sizeof(std::vector<void*>)> tree_;  // It holds a `cow_tree`.
+    opaque<800 + 5 * sizeof(std::vector<void*>)> tree_;  // It holds a `cow_tree`.
 };
 
 }  // namespace phantomdb::storage

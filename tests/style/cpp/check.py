@@ -19,7 +19,8 @@ HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = HERE.parents[2]
 TESTS = PROJECT / "tests"
 FOLDERS = ("benchmarks", "examples", "include", "tests", "tools")
-LISTS = ("phantomdb.ipp", "sql.ipp", "client.ipp", "testing.ipp")  # These only include other files, and would bring in whole libraries.
+# These only include other files, and would bring in whole libraries.
+LISTS = ("phantomdb.ipp", "crypto.ipp", "sql.ipp", "client.ipp", "testing.ipp")
 CLANG_TIDY = "clang-tidy-22"  # Other versions have other checks.
 
 

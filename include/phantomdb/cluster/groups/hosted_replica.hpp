@@ -32,6 +32,7 @@ public:
     hosted_replica& operator=(hosted_replica const&) = delete;
     /// Snapshots may keep the shard open afterwards.
     ~hosted_replica() override {
+        shard_->leave_key_rotations();
         if (served_ != nullptr) node_.detach(role_.group());
         raft_->stop();
     }

@@ -151,6 +151,7 @@ enum class group_request_kind : std::uint8_t {
     saga_keys,    ///< a `key_range` and the size of a page; `row_page`
     saga_locks,   ///< nothing; the set of locked records
     saga_notice,  ///< the set of groups whose queues have new entries; nothing
+    login,        ///< `login_request` of a client that is being forwarded; `ticket_reply`
 };
 
 struct group_request {

@@ -264,7 +264,8 @@ std::optional<std::string> group_node::serve_here(group_id group, group_request_
     auto const local = replica(group);
     request_handler handler;
     if (std::lock_guard const hold(mutex_); !is_stopped_ && handlers_.contains(kind)) handler = handlers_.at(kind);
-    if (local == nullptr || !local->has_history() || !handler) return std::nullopt;
+    if (local == nullptr || (!local->has_history() && kind != group_request_kind::login) || !handler)
+        return std::nullopt;
     std::uint64_t const epoch = local->shard().epoch();
     try {
         return handler(*local, body, cancel);

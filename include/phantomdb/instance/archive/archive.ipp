@@ -5,13 +5,14 @@
 /// 3. The log keeps everything from the last archived record on. That record has to be the same on both sides, which proves that the
 ///    archive and the directory have one history.
 /// 4. Directory and archive each hold a note with a common random number and the other's path. So neither a restored directory nor a copy
-///    writes into the original's archive.
+///    writes into the original's archive. For a repository, the directory's note has its own path behind that number.
 #pragma once
 
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/files.hpp>
 #include <phantomdb/instance/archive/marks.hpp>
+#include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 
@@ -55,13 +56,44 @@ void write_note(std::string const& path, note const& content) {
     environment.sync_directory(env::parent(path));
 }
 
+error foreign_archive(std::string const& location) {
+    return error(errc::object_not_in_prerequisite_state,
+                 "archive \"" + location + "\" is missing, or belongs to another directory")
+        .with_hint(
+            "Mount it. If this directory was moved or copied, start phantomd once with --archive FOLDER or "
+            "--no-archive.");
+}
+
+std::string own_path_in(note const& chosen) { return chosen.identity.substr(chosen.identity.find(' ') + 1); }
+
+std::string new_archive_identity() {
+    char random[8];
+    env::native().fill_random(random);
+    return std::to_string(codec::load_fixed<std::uint64_t>(random));
+}
+
+void choose_repository(std::string const& directory, std::string const& url) {
+    std::string const path = env::join(directory, note_in_directory),
+                      own_path = env::join(env::real_path(directory), "");
+    note const earlier = read_note(path);
+    if (earlier.other_path == url && own_path_in(earlier) != own_path && folder_of(own_path_in(earlier)) == url) {
+        throw error(errc::duplicate_file,
+                    "archive \"" + url + "\" belongs to directory \"" + own_path_in(earlier) + '"')
+            .with_hint("A copied directory needs an archive of its own.");
+    }
+    write_note(path,
+               {(earlier.identity.empty() ? new_archive_identity() : identity_of(directory)) + ' ' + own_path, url});
+}
+
 class archived_log final : public storage::log_kind {
 public:
-    archived_log(std::unique_ptr<log_kind> log, std::string folder, note owner, mvcc::background_listener listener)
+    archived_log(std::unique_ptr<log_kind> log, std::string folder, note owner, mvcc::background_listener listener,
+                 repository_opener open_repository)
         : log_(std::move(log)),
           folder_(std::move(folder)),
           owner_(std::move(owner)),
           listener_(std::move(listener)),
+          open_repository_(std::move(open_repository)),
           thread_([this] { run(); }) {}
     ~archived_log() override {
         {
@@ -129,14 +161,12 @@ private:
 
     void copy() {
         if (target_ && log_->durable() == target_->last()) return;
-        if (read_note(env::join(folder_, note_in_archive)) != owner_) {
-            throw error(errc::object_not_in_prerequisite_state,
-                        "archive \"" + folder_ + "\" is missing, or belongs to another directory")
-                .with_hint(
-                    "Mount it. If this directory was moved or copied, start phantomd once with --archive FOLDER or "
-                    "--no-archive.");
-        }
-        if (!target_) target_.emplace(folder_);
+        if (is_url(folder_)) require_original(owner_.other_path);
+        else if (read_note(env::join(folder_, note_in_archive)) != owner_) throw foreign_archive(folder_);
+        if (target_) target_->check();
+        else
+            target_ = is_url(folder_) ? open_repository_(identity_of(owner_.other_path))
+                                      : std::make_unique<appender>(folder_);
         storage::lsn_type const from = target_->last(), durable = log_->durable();
         bool continues = from == 0, is_verified = false;
         log_->read(from, [&](storage::lsn_type lsn, std::string_view batch) {
@@ -177,7 +207,8 @@ private:
     std::string const folder_;
     note const owner_;
     mvcc::background_listener const listener_;
-    std::optional<appender> target_;  // the thread's, as is `has_failed_`
+    repository_opener const open_repository_;
+    std::unique_ptr<record_appender> target_;  // the thread's, as is `has_failed_`
     bool has_failed_ = false;
 
     mutable std::mutex mutex_;
@@ -196,8 +227,10 @@ void choose(std::string const& directory, std::string const& folder) {
                       other_note = env::join(folder, note_in_archive);
     if (folder.empty()) return environment.remove(own_note), environment.sync_directory(directory);
 
+    if (is_url(folder)) return choose_repository(directory, folder);
+
     env::create_own_directory(environment, folder);
-    std::string identity = read_note(own_note).identity;
+    std::string identity = identity_of(directory);
     auto names = environment.list(folder);
     std::erase_if(names, [](std::string const& name) { return name == "lost+found" || name.ends_with(".unfinished"); });
     if (!names.empty()) {
@@ -210,11 +243,7 @@ void choose(std::string const& directory, std::string const& folder) {
                 .with_hint("Name an empty folder. A restored or copied directory needs an archive of its own.");
         }
     }
-    if (identity.empty()) {
-        char random[8];
-        environment.fill_random(random);
-        identity = std::to_string(codec::load_fixed<std::uint64_t>(random));
-    }
+    if (identity.empty()) identity = new_archive_identity();
     write_note(own_note, {identity, env::real_path(folder)});
     write_note(other_note, {identity, env::real_path(directory)});
 }
@@ -223,14 +252,37 @@ std::string folder_of(std::string const& directory) {
     return read_note(env::join(directory, note_in_directory)).other_path;
 }
 
-mvcc::shard_options as_chosen(std::string const& directory, mvcc::shard_options options) {
+std::string identity_of(std::string const& directory) {
+    std::string const identity = read_note(env::join(directory, note_in_directory)).identity;
+    return identity.substr(0, identity.find(' '));
+}
+
+void require_original(std::string const& directory) {
+    note const chosen = read_note(env::join(directory, note_in_directory));
+    if (own_path_in(chosen) != env::join(env::real_path(directory), "")) throw foreign_archive(chosen.other_path);
+}
+
+void refuse_plain_archive(std::string const& directory, std::string const& location) {
+    if (location.empty() || is_url(location) || !encryption::is_encrypted(directory)) return;
+    throw error(errc::feature_not_supported, "an encrypted database cannot archive to a plain folder")
+        .with_hint("Name the folder as a URL, such as file:///backups/shop, to get an encrypted archive.");
+}
+
+mvcc::shard_options as_chosen(std::string const& directory, mvcc::shard_options options,
+                              repository_opener open_repository) {
     note const chosen = read_note(env::join(directory, note_in_directory));
     if (chosen.other_path.empty()) return options;
+    refuse_plain_archive(directory, chosen.other_path);
+    if (is_url(chosen.other_path) && !open_repository) {
+        throw error(errc::feature_not_supported,
+                    "directory \"" + directory + "\" archives to object storage, which needs the SQL library")
+            .with_hint("Include <phantomdb/sql.hpp> and link phantomdb::sql.");
+    }
     options.log.segment_bytes = segment_bytes;  // the newest segment is read whole for each copy
-    options.wrap_log = [chosen, owner = env::real_path(directory),
+    options.wrap_log = [chosen, open = std::move(open_repository), owner = env::real_path(directory),
                         listener = options.on_background_event](std::unique_ptr<storage::log_kind> log) {
-        return std::make_unique<archived_log>(std::move(log), chosen.other_path, note{chosen.identity, owner},
-                                              listener);
+        return std::make_unique<archived_log>(std::move(log), chosen.other_path, note{chosen.identity, owner}, listener,
+                                              open);
     };
     return options;
 }

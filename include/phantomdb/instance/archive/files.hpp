@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/env/native.hpp>
+#include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/storage/image.hpp>
 #include <phantomdb/storage/segment_files.hpp>
 
@@ -63,7 +64,7 @@ private:
 };
 
 /// Appends to an archive, which it keeps locked. For one thread. After it has thrown, a new one has to be made.
-class appender {
+class appender final : public record_appender {
 public:
     explicit appender(std::string const& folder) : lock_(environment_.lock(env::join(folder, "lock"))), list_(folder) {
         if (list_.segments.empty()) return;
@@ -80,11 +81,11 @@ public:
     }
 
     /// The newest record's; 0 in an empty archive.
-    storage::lsn_type last() const { return last_; }
-    bool ends_with(std::string_view batch) const { return codec::crc32c(batch) == last_checksum_; }
-    std::uint64_t newest_segment() const { return segment_.number; }
+    storage::lsn_type last() const override { return last_; }
+    bool ends_with(std::string_view batch) const override { return codec::crc32c(batch) == last_checksum_; }
+    std::uint64_t newest_segment() const override { return segment_.number; }
 
-    void add(storage::lsn_type lsn, std::string_view batch) {
+    void add(storage::lsn_type lsn, std::string_view batch) override {
         if (last_ == 0 || end_ + pending_.size() >= segment_bytes) {
             sync();
             std::uint64_t const number = segment_.number + 1;
@@ -98,7 +99,7 @@ public:
     }
 
     /// Makes what was added durable. A segment gets its name only once it has a record.
-    void sync() {
+    void sync() override {
         if (pending_.empty()) return;
         bool const is_new = end_ == 0;
         std::string const path = list_.path_of(segment_.number), written = is_new ? path + ".unfinished" : path;

@@ -45,19 +45,45 @@ public:
     virtual instant reached() const = 0;
 };
 
+using record_visitor = function_ref<bool(storage::lsn_type, std::string_view)>;
+/// Gives the records above an LSN to the visitor until that returns false. Damage behind that point does not matter.
+using record_source = std::function<void(storage::lsn_type after, storage::image_progress const&, record_visitor)>;
+
+inline record_source records_in_folder(std::string const& folder) {
+    return [files = segment_list(folder)](storage::lsn_type after, storage::image_progress const& progress,
+                                          record_visitor use) mutable {
+        std::size_t const count = files.segments.size();
+        std::size_t first = count;
+        for (std::size_t i = 0; i < count; ++i) {
+            if (files.segments[i].previous <= after) first = i;
+        }
+        bool goes_on = true;
+        for (std::size_t i = first; goes_on && i < count; ++i) {
+            if (progress) progress(i - first, count - first);
+            try {
+                files.read(i, [&](storage::lsn_type at, std::string_view batch) {
+                    goes_on = goes_on && (at <= after || use(at, batch));
+                });
+            } catch (error const&) {
+                if (goes_on) throw;
+            }
+        }
+    };
+}
+
 /// Replays the archive of a single server.
 class replay final : public archive_replay {
 public:
     /// Reads what is needed of the archive, so that errors come before the backup is loaded. Without `until`: all of it.
     /// Throws invalid_parameter_value for a time that cannot be reached, object_not_in_prerequisite_state for another backup's archive,
     /// data_corrupted, io_error.
-    replay(std::string const& folder, storage::image_facts const& backup, std::optional<instant> until,
-           storage::image_progress const& progress)
-        : files_(folder), from_(backup.lsn), to_(backup.lsn) {
+    replay(std::string const& folder, record_source records, storage::image_facts const& backup,
+           std::optional<instant> until, storage::image_progress const& progress)
+        : read_(std::move(records)), from_(backup.lsn), to_(backup.lsn) {
         std::string const wanted = backup_mark(backup).bytes();
         std::optional<instant> backup_ended;
         bool has_passed = false;
-        read(progress, [&](storage::lsn_type lsn, std::string_view batch) {
+        read_(from_, progress, [&](storage::lsn_type lsn, std::string_view batch) {
             std::optional<instant> const at = take_time(batch);
             if (batch == wanted && !backup_ended) backup_ended = at;
             if (until && !at && backup_ended) {
@@ -93,7 +119,7 @@ public:
 
     void apply_to(storage::database_store& store, storage::image_progress const& progress) override {
         std::size_t unsaved_bytes = 0;
-        read(progress, [&](storage::lsn_type at, std::string_view bytes) {
+        read_(from_, progress, [&](storage::lsn_type at, std::string_view bytes) {
             take_time(bytes);
             auto const batch = storage::write_batch::from_bytes(std::string(bytes));
             store.add(batch, at);
@@ -112,28 +138,7 @@ public:
     }
 
 private:
-    /// Gives the records above the backup to `use` until it returns false. Damage behind that point does not matter.
-    template <class Use>
-    void read(storage::image_progress const& progress, Use use) {
-        std::size_t const count = files_.segments.size();
-        std::size_t first = count;
-        for (std::size_t i = 0; i < count; ++i) {
-            if (files_.segments[i].previous <= from_) first = i;
-        }
-        bool goes_on = true;
-        for (std::size_t i = first; goes_on && i < count; ++i) {
-            if (progress) progress(i - first, count - first);
-            try {
-                files_.read(i, [&](storage::lsn_type at, std::string_view batch) {
-                    goes_on = goes_on && (at <= from_ || use(at, batch));
-                });
-            } catch (error const&) {
-                if (goes_on) throw;
-            }
-        }
-    }
-
-    segment_list files_;
+    record_source read_;
     storage::lsn_type from_, to_;
     instant reached_{};
 };

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/server/access/access_control.hpp>
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/http/api.hpp>
 #include <phantomdb/server/http/json.hpp>
@@ -12,17 +13,36 @@ namespace phantomdb::server::http {
 
 namespace {
 
-credential check_login(api_call const& call, std::string const& user, std::string const& password) {
-    credential proof;
-    proof.role =
-        authenticate_role(call.context, call.peer, user, [&](std::optional<sql::scram_verifier> const& stored) {
-            auto const shown = stored ? sql::scram_verifier::of(password, stored->salt, stored->iterations)
-                                      : sql::scram_verifier::of(password);
-            proof.showed_password = stored && sql::equal_in_constant_time(sql::bytes_of(shown.stored_key),
-                                                                          sql::bytes_of(stored->stored_key));
-            return proof.showed_password;
-        });
-    return proof;
+struct request_credentials final : credentials {
+    std::string_view password, bearer;
+    bool showed_password = false;
+
+    bool knows_password(std::optional<sql::scram_verifier> const& verifier, bool) override {
+        return showed_password = is_password_of(password, verifier);
+    }
+    bool shows_token(sql::access::hba_rule const&, function_ref<bool(std::string_view)> accepts) override {
+        return accepts(bearer.empty() ? password : bearer);
+    }
+};
+
+credential check_login(api_call const& call, sql::access::login_request client, std::string const& password) {
+    request_credentials shown;
+    shown.password = password;
+    shown.bearer = call.head.token;
+    auto login = call.context.access->authenticate(call.context, client, shown);
+    return {.role = std::move(login.role),
+            .showed_password = shown.showed_password,
+            .rule = std::move(login.rule),
+            .identity = std::move(client.identity)};
+}
+
+/// A session can open another one only where the rules ask for the proof that it has already given.
+void require_same_rule(api_call const& call, sql::access::login_request const& client, credential const& proof) {
+    auto const rule = call.context.access->rule_for(client);
+    if (!rule || (proof.rule && rule->method == proof.rule->method && rule->options == proof.rule->options &&
+                  client.identity.subject == proof.identity.subject))
+        return;
+    throw error(errc::invalid_authorization, "database \"" + client.database + "\" requires a new login");
 }
 
 }  // namespace
@@ -42,7 +62,11 @@ void serve_login(api_call const& call) {
         throw refusal(status::bad_request, "the names of user, database and application are too long");
     std::string token;
     try {
-        if (!proof) proof = check_login(call, options.user, password);
+        sql::access::login_request const client{
+            options.user, options.database, call.peer.text, call.peer.local, false, identity_of(call.talk.wire())};
+        if (proof) require_same_rule(call, client, *proof);
+        else proof = check_login(call, client, password);
+        options.identity = std::make_shared<sql::client_identity const>(proof->identity);
         token = call.sessions.open(*proof, call.peer, local_address_of(call.talk.wire()), options);
     } catch (error const& failure) {
         ++call.context.counters.refused;

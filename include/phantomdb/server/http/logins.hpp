@@ -5,10 +5,12 @@
 /// 2. 8 hours after the password was shown;
 /// 3. after 30 minutes without a request, or sooner where the idle timeouts of the session say so;
 /// 4. when the role is dropped or may log in no more, and when its password changes or expires;
-/// 5. if it was let in without a password, as soon as the server asks for passwords.
+/// 5. if it was let in without a password, as soon as the server asks for passwords or gets rules;
+/// 6. when the OAuth token that it logged in with expires.
 #pragma once
 
 #include <phantomdb/server/connection.hpp>
+#include <phantomdb/sql/access/rules.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
 #include <chrono>
@@ -25,6 +27,8 @@ struct credential {
     schema::role_descriptor role;
     bool showed_password = false;
     std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
+    std::optional<sql::access::hba_rule> rule{};
+    sql::client_identity identity{};
 };
 
 /// Thread-safe. Whatever takes a token throws 401 where that is not valid.

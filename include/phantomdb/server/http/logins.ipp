@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/server/access/access_control.hpp>
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/server/http/channel.hpp>
 #include <phantomdb/server/http/logins.hpp>
@@ -87,7 +88,9 @@ bool logins::is_valid(entry const& login) const {
     auto const role = context_.store.find_role(login.proof.role.name);
     if (!role || role->id != login.proof.role.id || !role->can_login || role->password != login.proof.role.password)
         return false;
-    return login.proof.showed_password ? !password_has_expired(*role) : !needs_password(context_, login.peer, &*role);
+    if (login.proof.showed_password) return !password_has_expired(*role);
+    if (login.proof.rule) return !has_token_expired(login.proof.identity.expires_s);
+    return !context_.access->has_rules() && !needs_password(context_, login.peer, &*role);
 }
 
 std::shared_ptr<logins::entry> const& logins::find(std::string_view token) const {
@@ -133,6 +136,7 @@ void logins::sweep() {
         if (stopped_.wait_for(lock, std::chrono::milliseconds(200), [this] { return is_stopping_; })) return;
         for (auto place = entries_.begin(); place != entries_.end();) {
             entry& login = *place->second;
+            if (has_token_expired(login.proof.identity.expires_s)) login.terminate();
             // A statement that runs may finish: it can be the one that changes the password.
             if (login.client != nullptr && login.client->is_closed_by_peer()) login.session.cancel();
             if (login.client != nullptr || is_valid(login)) {

@@ -17,6 +17,7 @@ struct node_query {
     schema::object_id role = 0;
     std::string database, sql;
     boost::json::array parameters;
+    std::string claims{};
 };
 
 /// While this object lives, the node runs the queries of other nodes. The service owns it, and any thread may call it.

@@ -30,6 +30,11 @@ sql::session_options node_session_options(sql::instance const& store, boost::jso
     options.user = role->name;
     options.database = request.at("database").as_string();
     options.application_name = "node query";
+    if (auto const* const claims = request.if_contains("claims"); claims != nullptr && !claims->as_string().empty()) {
+        auto const identity = std::make_shared<sql::client_identity>();
+        identity->claims = claims->get_string();
+        options.identity = identity;
+    }
     // The sender's session already counts against the limits on connections, and it sends one query at a time.
     options.is_worker = true;
     options.settings = {{"phantomdb.read_consistency", "local"},
@@ -93,8 +98,11 @@ node_queries::~node_queries() {
 }
 
 std::string node_queries::run(node_query const& query, std::optional<std::uint64_t> only) {
-    std::string const question = boost::json::serialize(boost::json::object{
-        {"role", query.role}, {"database", query.database}, {"sql", query.sql}, {"parameters", query.parameters}});
+    std::string const question = boost::json::serialize(boost::json::object{{"role", query.role},
+                                                                            {"database", query.database},
+                                                                            {"sql", query.sql},
+                                                                            {"parameters", query.parameters},
+                                                                            {"claims", query.claims}});
     if (store_.replica() == nullptr) {
         if (only) throw error(errc::undefined_object, "this server is not part of a cluster");
         return "{\"node\":null}\n" + run_here(question, stopping_);
@@ -139,6 +147,7 @@ void serve_nodes(api_call const& call) {
         if (!parameters->is_array()) json_body::reject("parameters", "must be an array");
         query.parameters = parameters->get_array();
     }
+    query.claims = call.sessions.credential_of(call.head.token).identity.claims;
     std::optional<std::uint64_t> only;
     if (body.find("node")) only = body.count("node", 0);
     // The sender logs the query, because only its log can name the client's session.

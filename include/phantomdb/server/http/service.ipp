@@ -200,6 +200,7 @@ struct service::state {
                               .with_hint("Use https://."));
         }
         if (!is_api) return serve_console_file(talk, head);
+        require_key_exchange(open_database(), talk.wire());
         if (head.media_type != route->media_type)
             throw refusal(status::unsupported_media_type, "send Content-Type: " + std::string(route->media_type));
         route->serve({open_database(), *sessions, *nodes, talk, head, peer});
@@ -224,7 +225,7 @@ service::~service() {
 service::attachment::attachment(service& web, server_context& context) : web_(web) {
     state& self = *web.state_;
     if (self.console && !self.console->is_loopback()) {
-        require_some_password(context.store, self.options.addresses.front());
+        require_some_password(context, self.options.addresses.front());
         self.open_console();
     }
     context.console = {self.console_url, names_loopback(self.console_host)};

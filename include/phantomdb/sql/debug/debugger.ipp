@@ -26,6 +26,7 @@ std::unique_ptr<session_core> session_like(session_core& model) {
     session_options options;
     options.database = model.options.database;
     options.user = model.options.user;
+    options.identity = model.options.identity;
     options.client_address = model.options.client_address;
     options.application_name = "debugger of " + std::to_string(model.number);
     auto copy = std::make_unique<session_core>(model.shared, std::move(options));

@@ -6,6 +6,7 @@
 /// Logins have files of their own, so that no stranger can push changes out of the log.
 #pragma once
 
+#include <phantomdb/env/key_ring.hpp>
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
@@ -22,7 +23,7 @@ namespace phantomdb::sql::monitor {
 /// Thread-safe. Creates nothing before the first entry.
 class audit_log {
 public:
-    explicit audit_log(std::string const& directory) : directory_(directory), folder_(directory + "/audit") {}
+    explicit audit_log(std::string const& directory);
 
     /// Hands the entry to the operating system, if phantomdb.audit asks for its kind. `is_failing` tells if that went wrong.
     /// A login that succeeds waits in memory for the next `sync`, `read` or other entry, so that a stalled disk keeps no client out.
@@ -53,6 +54,8 @@ private:
     std::vector<std::string> waiting_logins_;
     std::atomic<std::uint64_t> file_limit_bytes_{0};
     std::atomic<bool> is_failing_{false}, syncs_{true};
+    env::sealing const sealing_ = env::sealing_of(folder_);
+    std::shared_ptr<void> enrollment_;
 };
 
 }  // namespace phantomdb::sql::monitor

@@ -4,6 +4,7 @@
 #include <phantomdb/env/file_stream.hpp>
 #include <phantomdb/sql/monitor/audit_log.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
+#include <phantomdb/storage/sealed_lines.hpp>
 
 #include <boost/json/serialize.hpp>
 
@@ -28,10 +29,19 @@ std::string audit_line(audit_entry const& entry) {
     for (auto const& [name, member] : audit_texts) {
         if (!(entry.*member).empty()) line[name] = valid_text(entry.*member);
     }
-    return boost::json::serialize(line) + '\n';
+    return boost::json::serialize(line);
 }
 
 }  // namespace
+
+audit_log::audit_log(std::string const& directory) : directory_(directory), folder_(directory + "/audit") {
+    enrollment_ = env::enroll_for_rotation(folder_, [this](std::uint32_t, function_ref<void()>) {
+        std::lock_guard const hold(mutex_);
+        changes_.file.reset();
+        logins_.file.reset();
+        storage::reseal_line_files(folder_, folder_);
+    });
+}
 
 std::string audit_log::path_of(stream const& which, bool is_older) const {
     return folder_ + "/" + which.name + (is_older ? ".1.jsonl" : ".jsonl");
@@ -84,7 +94,8 @@ void audit_log::write(stream& into, std::string const& line) noexcept {
             environment_.rename(path_of(into), path_of(into, true));
             open(into);
         }
-        into.file->write_at(into.file->size(), line);
+        std::uint64_t const offset = into.file->size();
+        into.file->write_at(offset, storage::seal_line(sealing_, offset, line));
         into.needs_sync = syncs_;
         is_failing_ = false;
     } catch (std::exception const&) {
@@ -119,13 +130,17 @@ void audit_log::read(std::function<void(audit_entry const&)> const& visit) {
         env::file_stream files[] = {env::file_stream(path_of(*which, true)), env::file_stream(path_of(*which))};
         hold.unlock();
         for (env::file_stream& file : files) {
-            for_each_json_line(file.stream(), [&](json_line const& line) {
+            std::string const path = path_of(*which, &file == files);
+            std::uint64_t offset = 0;
+            for (std::string stored; std::getline(file.stream(), stored); offset += stored.size() + 1) {
+                json_line const line(storage::unseal_line(sealing_, offset, stored, path).value_or(""));
+                if (!line.is_valid()) continue;
                 audit_entry entry;
                 entry.at = line.moment("at");
                 entry.pid = static_cast<std::int32_t>(line.number("pid"));
                 for (auto const& [name, member] : audit_texts) entry.*member = line.text(name);
                 visit(entry);
-            });
+            }
         }
     }
 }

@@ -33,7 +33,7 @@ struct trouble_counts {
     };
     std::map<std::string, std::uint64_t> errors;           ///< by class of SQLSTATE
     std::map<schema::object_id, std::uint64_t> deadlocks;  ///< by database
-    std::array<task, 5> tasks{};                           ///< by mvcc::background_task
+    std::array<task, 8> tasks{};                           ///< by mvcc::background_task
     seen_count all_deadlocks, checkpoints;
     std::uint64_t leader = 0, leader_changes = 0;  ///< the last one known
 };

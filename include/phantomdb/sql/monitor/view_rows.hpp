@@ -54,6 +54,12 @@ void fill_running_plans(system_rows& rows);
 void fill_debug_state(system_rows& rows);
 void fill_debug_operators(system_rows& rows);
 void fill_debug_rows(system_rows& rows);
+// security_views.ipp
+void fill_stat_ssl(system_rows& rows);
+void fill_hba_file_rules(system_rows& rows);
+void fill_ident_file_mappings(system_rows& rows);
+void fill_encryption(system_rows& rows);
+void fill_archived_backups(system_rows& rows);
 // metrics.ipp
 void fill_metrics(system_rows& rows);
 

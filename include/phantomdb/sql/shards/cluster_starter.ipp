@@ -39,6 +39,8 @@ void cluster_starter::start(instance::shared_state& shared, std::string_view add
         throw error(errc::object_in_use, "cannot start a cluster while a table is moving to another storage engine")
             .with_hint("Try again once the move has ended.");
     }
+    std::unique_lock const no_rotation(shared.engine.key_rotation, std::try_to_lock);  // It could miss the new log.
+    if (!no_rotation) throw error(errc::object_in_use, "cannot start a cluster while the data keys are being rotated");
     instance_options options;
     options.replica = configure_(address);
 

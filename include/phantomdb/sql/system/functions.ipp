@@ -19,6 +19,7 @@
 #include <phantomdb/sql/shards/cluster_starter.hpp>
 #include <phantomdb/sql/shards/commands.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
+#include <phantomdb/sql/system/security_functions.hpp>
 #include <phantomdb/sql/system/session_information.hpp>
 
 namespace phantomdb::sql {
@@ -68,6 +69,12 @@ public:
             case function_id::keep_filled:
                 return keep_filled(session_, arguments_[0].null ? 0 : oid(0), text_or_empty(1), arguments_[2]),
                        made("");
+
+#define X(enumerator, ...) case function_id::enumerator:
+                PHANTOMDB_SECURITY_FUNCTIONS(X)
+#undef X
+                if (which != function_id::claims) require_right_to_call(which);
+                return call_security_function(session_, which, arguments_, context_.memory);
 
             case function_id::pg_notify:
                 return session_.notifications.notify(text_or_empty(0), text_or_empty(1)), made("");

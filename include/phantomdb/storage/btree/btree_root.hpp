@@ -8,6 +8,8 @@
 ///     the map         one bit for each page of the file, the lowest bit of the first byte for page 0; set: in use; zeros
 ///     other pages     nodes and values (`page_format.hpp`)
 ///
+/// An encrypted file has format 2. A root is ciphertext from the count of pages on, and a root or map ends with its seal.
+///
 /// A checkpoint writes pages that no root means, then one root, and when that is durable the other. Only then are pages
 /// of the checkpoint before used again. So whichever root can be read is right; where both can, the later generation.
 #pragma once
@@ -30,7 +32,7 @@ namespace phantomdb::storage {
 
 struct btree_root {
     static constexpr std::string_view magic = "PhantomB";
-    static constexpr std::uint32_t format = 1;
+    static constexpr std::uint32_t format = 1, sealed_format = 2;
 
     std::uint32_t pages = first_tree_page;  ///< of the file
     std::uint64_t generation = 1;
@@ -42,9 +44,9 @@ struct btree_root {
     std::uint32_t map_checksum = 0;
 
     /// The page that keeps this root.
-    std::string sealed(std::uint32_t page_bytes) const {
+    std::string sealed(std::uint32_t page_bytes, env::sealing const& sealing = {}) const {
         std::string rest;
-        codec::append_fixed(rest, format);
+        codec::append_fixed(rest, sealing ? sealed_format : format);
         codec::append_fixed(rest, page_bytes);
         codec::append_fixed(rest, pages);
         codec::append_fixed(rest, generation);
@@ -56,6 +58,7 @@ struct btree_root {
         codec::append_fixed(rest, map.count);
         codec::append_fixed(rest, map_checksum);
         rest.resize(page_bytes - rest_offset, '\0');
+        if (sealing) sealing.seal({env::unit_address::root}, std::span(rest).subspan(fields_offset - rest_offset));
         std::string page(magic);
         codec::append_fixed(page, codec::crc32c(rest));
         return page + rest;
@@ -64,7 +67,8 @@ struct btree_root {
     /// What a page that may be a root turned out to be.
     enum class reading : std::uint8_t { good, bad, unknown_format };
 
-    static reading read(std::string_view page, std::uint32_t page_bytes, btree_root& into) {
+    static reading read(std::string page, std::uint32_t page_bytes, btree_root& into,
+                        env::sealing const& sealing = {}) {
         if (!page.starts_with(magic) || page.size() < page_bytes) return reading::bad;
         bool const intact =
             codec::load_fixed<std::uint32_t>(page.data() + 8) == codec::crc32c(page.substr(rest_offset));
@@ -77,8 +81,12 @@ struct btree_root {
         std::uint32_t written_page_bytes = 0;
         take(written_format);
         take(written_page_bytes);
-        if (written_format != format || written_page_bytes != page_bytes) return reading::unknown_format;
+        if (sealing && written_format == format) return reading::bad;
+        if (written_format != (sealing ? sealed_format : format) || written_page_bytes != page_bytes)
+            return reading::unknown_format;
         if (!intact) return reading::bad;
+        if (sealing && !sealing.unseal({env::unit_address::root}, std::span(page).subspan(fields_offset)))
+            return reading::bad;
         take(into.pages);
         take(into.generation);
         take(into.lsn);
@@ -105,7 +113,7 @@ struct btree_root {
         for (std::size_t i = 0; i < 2; ++i) {
             std::string page(page_bytes, '\0');
             page.resize(file.read(i * page_bytes, page));
-            found[i] = read(page, page_bytes, roots[i]);
+            found[i] = read(page, page_bytes, roots[i], file.sealing());
         }
         bool const first = found[0] == reading::good;
         bool const second = found[1] == reading::good;
@@ -114,7 +122,9 @@ struct btree_root {
                 throw error(errc::feature_not_supported,
                             "file \"" + file.path() +
                                 "\" has a format or a page size that this version of PhantomDB does not support")
-                    .with_hint("Open it with the version of PhantomDB that wrote it.");
+                    .with_hint(
+                        "Open it with the version of PhantomDB that wrote it. If it is encrypted, put phantomdb.keys "
+                        "back.");
             }
             throw error(errc::data_corrupted, "file \"" + file.path() +
                                                   "\" is damaged: neither of its roots, in pages 0 and 1 at "
@@ -134,7 +144,8 @@ struct btree_root {
         if (map.count == 0) return bits;
         std::string bytes(std::size_t{map.count} * page_bytes, '\0');
         std::uint64_t const offset = std::uint64_t{map.first} * page_bytes;
-        if (file.read(offset, bytes) < bytes.size() || codec::crc32c(bytes) != map_checksum) {
+        if (file.read(offset, bytes) < bytes.size() || codec::crc32c(bytes) != map_checksum ||
+            (file.sealing() && !file.sealing().unseal({env::unit_address::space_map, generation}, bytes))) {
             throw damaged_page(file.path(), map.first, page_bytes, "the map of the pages in use can't be read");
         }
         bits.words().resize((std::size_t{pages} + 63) / 64);
@@ -143,7 +154,7 @@ struct btree_root {
     }
 
 private:
-    static constexpr std::size_t rest_offset = 12;
+    static constexpr std::size_t rest_offset = 12, fields_offset = 20;
 };
 
 }  // namespace phantomdb::storage

@@ -119,7 +119,7 @@ public:
             file_->sync();
             root_touched = true;
             for (int roots = 0; roots < 2; ++roots) {
-                file_->write(next_slot_ * PageBytes, next.root.sealed(PageBytes));
+                file_->write(next_slot_ * PageBytes, next.root.sealed(PageBytes, file_->sealing()));
                 file_->sync();
                 next_slot_ = 1 - next_slot_;
             }
@@ -151,9 +151,20 @@ public:
     bool move_to_front(std::uint64_t most_bytes, AsWriter&& as_writer) {
         if (file_ == nullptr) return false;
         std::optional<std::uint32_t> const first = first_to_move(most_bytes);
-        if (!first) return false;
+        return first && copy_pages_from(*first, as_writer);
+    }
+
+    /// Copies all pages and values, so that the next checkpoint has written all of the file again. See `move_to_front`.
+    template <class AsWriter>
+    void copy_all(AsWriter&& as_writer) {
+        copy_pages_from(0, as_writer);
+        as_writer([&] { publish(applied()); });  // An empty tree needs new roots too.
+    }
+
+    template <class AsWriter>
+    bool copy_pages_from(std::uint32_t first, AsWriter&& as_writer) {
         bool moved = false;
-        for (far_pages<pages_type> walk(*first, PageBytes); !walk.is_done();) {
+        for (far_pages<pages_type> walk(first, PageBytes); !walk.is_done();) {
             auto const found = walk.next(tree_.snapshot());
             as_writer([&] {
                 if (found.empty()) return;
@@ -201,8 +212,8 @@ public:
                 std::string page(PageBytes, '\0');
                 btree_root found;
                 page.resize(file_->read(i * PageBytes, page));
-                if (btree_root::read(page, PageBytes, found) != btree_root::reading::good ||
-                    page != held.root.sealed(PageBytes)) {
+                if (btree_root::read(page, PageBytes, found, file_->sealing()) != btree_root::reading::good ||
+                    found.sealed(PageBytes) != held.root.sealed(PageBytes)) {
                     if (to.on_finding)
                         to.on_finding({file_->path(), i * PageBytes, "this root is not the last checkpoint's"});
                 }
@@ -269,7 +280,7 @@ private:
         if (!same) {
             // Goes on as the checkpoint would have that was interrupted.
             made.file->sync();
-            made.file->write((1 - slot) * PageBytes, made.root.sealed(PageBytes));
+            made.file->write((1 - slot) * PageBytes, made.root.sealed(PageBytes, made.file->sealing()));
             made.file->sync();
         }
         return made;
@@ -280,7 +291,7 @@ private:
         std::string const unfinished = path + ".new";
         {
             auto file = environment.open(unfinished, env::open_mode::create);
-            std::string const page = btree_root{}.sealed(PageBytes);
+            std::string const page = btree_root{}.sealed(PageBytes, env::sealing_of(path));
             file.write_at(0, page + page);
             if (options.sync) file.sync();
         }
@@ -333,13 +344,16 @@ private:
         made.root.root = version.root;
         made.map.assign(std::size_t{count} * PageBytes, '\0');
         std::memcpy(made.map.data(), used.words().data(), used.words().size() * 8);
+        if (file_->sealing()) file_->sealing().seal({env::unit_address::space_map, made.root.generation}, made.map);
         made.root.map_checksum = codec::crc32c(made.map);
     }
     void release_map(plan const& given_up) noexcept {
         if (given_up.root.map.count > 0)
             tree_.pages().release({given_up.root.map.first, given_up.root.map.count, true});
     }
-    static std::uint64_t map_bytes(std::uint64_t pages) { return (pages + 63) / 64 * 8; }
+    std::uint64_t map_bytes(std::uint64_t pages) const {
+        return (pages + 63) / 64 * 8 + file_->sealing().overhead_bytes();
+    }
 
     /// Gives up a checkpoint of which no root can be on the disk.
     void cancel(plan const& given_up) {

@@ -4,6 +4,7 @@
 #include <phantomdb/storage/btree/btree_root.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/page_format.hpp>
+#include <phantomdb/storage/btree/sealed_value.hpp>
 #include <phantomdb/storage/btree/space_map.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 
@@ -68,7 +69,8 @@ private:
         std::vector<char> bytes(page_bytes_);
         std::size_t const size = file_.read(std::uint64_t{page} * page_bytes_, bytes);
         std::string_view fault = "the file ends before it";
-        if (size == page_bytes_) fault = fault_of_page(bytes.data(), word, level, page_bytes_, root_.pages);
+        if (size == page_bytes_)
+            fault = fault_of_page(bytes.data(), word, level, page_bytes_, root_.pages, file_.sealing());
         if (!fault.empty()) {
             report(page, std::string(fault));
             return incomplete();
@@ -102,8 +104,16 @@ private:
 
     void check_value(value_reference const& value) {
         auto const first = static_cast<std::uint32_t>(value.place);
-        std::uint32_t const pages = pages_for(value.size, page_bytes_);
+        std::uint32_t const pages = pages_for(stored_value_bytes(file_, value.size), page_bytes_);
         if (!reach(first, pages)) return;
+        if (file_.sealing()) {
+            std::uint64_t const offset = value.place * page_bytes_;
+            std::string bytes(value.size, '\0');
+            bool const is_intact =
+                file_.read(offset, bytes) == bytes.size() && unseal_value(file_, offset, value.birth, bytes);
+            if (!is_intact || codec::crc32c(bytes) != value.checksum) report(first, "the checksum of a value is wrong");
+            return;
+        }
         std::uint32_t checksum = 0;
         bool padded = true;
         std::vector<char> part(std::size_t{64} * page_bytes_);

@@ -304,7 +304,7 @@ public:
         if (cache_ == nullptr) {
             memory_bytes_ += value.size();
         } else {
-            std::uint32_t const pages = pages_for(value.size(), PageBytes);
+            std::uint32_t const pages = values_->pages_of(value.size());
             make_room_for_born(pages);
             std::uint32_t const first = space_.take_run(pages);
             cache_->reserve(space_.pages());
@@ -322,9 +322,9 @@ public:
         (void)fresh.release();
         std::memcpy(reference, &outside, sizeof outside);
     }
-    static tree_piece value_piece(std::string_view reference) {
+    tree_piece value_piece(std::string_view reference) const {
         auto const at = value_reference::of(reference);
-        return {at.place, pages_for(at.size, PageBytes), true};
+        return {at.place, values_ != nullptr ? values_->pages_of(at.size) : pages_for(at.size, PageBytes), true};
     }
     static std::uint64_t value_birth(std::string_view reference) { return value_reference::of(reference).birth; }
 

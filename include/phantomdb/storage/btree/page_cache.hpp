@@ -153,7 +153,8 @@ public:
         alignas(64) std::array<char, PageBytes> bytes;
         std::size_t const size = file_.read(std::uint64_t{page} * PageBytes, bytes);
         std::string_view const fault =
-            size < PageBytes ? "the file ends before it" : fault_of_page(bytes.data(), word, level, PageBytes, pages());
+            size < PageBytes ? "the file ends before it"
+                             : fault_of_page(bytes.data(), word, level, PageBytes, pages(), file_.sealing());
         if (!fault.empty()) throw damaged_page(file_.path(), page, PageBytes, fault);
         std::memcpy(static_cast<void*>(into->node()), bytes.data() + sizeof(frame), PageBytes - sizeof(frame));
     }
@@ -387,14 +388,21 @@ private:
 
     /// Writes pinned pages, in the order of their numbers, by way of `bytes`, which has room for them; unpins them, and marks as
     /// clean those that are still there.
-    void write_pinned(std::vector<frame*> const& piece, char* bytes) {
+    void write_pinned(std::vector<frame*>& piece, char* bytes) {
+        // A checkpoint and an eviction can choose the same page. Their ciphertexts differ, so a second write could tear it.
+        std::unique_lock alone(sealed_writes_, std::defer_lock);
+        if (file_.sealing()) {
+            alone.lock();
+            drop_clean(piece);
+        }
         std::size_t done = 0;
         try {
             while (done < piece.size()) {
                 std::size_t n = 0;
                 std::uint32_t const first = piece[done]->page;
                 for (; done + n < piece.size() && piece[done + n]->page == first + n; ++n) {
-                    seal_page(*piece[done + n], piece[done + n]->page, PageBytes, bytes + n * PageBytes);
+                    seal_page(*piece[done + n], piece[done + n]->page, PageBytes, bytes + n * PageBytes,
+                              file_.sealing());
                 }
                 file_.write(std::uint64_t{first} * PageBytes, {bytes, n * PageBytes});
                 done += n;
@@ -404,6 +412,15 @@ private:
             throw;
         }
         unpin(piece, true);
+    }
+
+    void drop_clean(std::vector<frame*>& piece) {
+        std::lock_guard const hold(mutex_);
+        std::erase_if(piece, [this](frame* f) {
+            if (table_.is_dirty(f->page)) return false;
+            f->pins.fetch_sub(1, std::memory_order_release);
+            return true;
+        });
     }
 
     void unpin(std::vector<frame*> const& piece, bool written) {
@@ -425,6 +442,7 @@ private:
     std::atomic<std::uint64_t> allocated_{0};
     std::atomic<bool> has_gone_{false};
     std::array<std::mutex, 64> loading_;
+    std::mutex sealed_writes_;  // It is taken before `mutex_`.
 
     std::mutex mutex_;  // guards what follows, and what state frames are in
     page_pool<PageBytes> pool_;

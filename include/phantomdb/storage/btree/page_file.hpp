@@ -4,6 +4,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/env/sealer.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -30,6 +31,7 @@ public:
     virtual ~page_file() = default;
 
     std::string const& path() const { return path_; }
+    env::sealing const& sealing() const { return sealing_; }
 
     std::size_t read(std::uint64_t offset, std::span<char> into) {
         std::size_t const size = do_read(offset, into);
@@ -124,6 +126,7 @@ private:
     }
 
     std::string path_;
+    env::sealing const sealing_ = env::sealing_of(path_);
     mutable std::mutex mutex_;
     std::optional<error> failure_;
     std::atomic<bool> failing_{false}, poisoned_{false}, lacked_room_{false};

@@ -3,6 +3,8 @@
 ///     seal     u32 CRC32C of all that follows in the page · u32 page number · u32 kind (1: node) · 20 bytes 0
 ///     node     as `tree_node` draws it; its birth is the version of the tree that made the page
 ///
+/// In an encrypted file, the checksum is followed by the seal of env/sealer.hpp, and the node is ciphertext.
+///
 /// In an inner node, the word of a child is     u32 page number | u32 the lower half of the child's birth << 32
 /// so that a page whose last write was lost, or went elsewhere, is not taken for the right one.
 ///
@@ -13,6 +15,7 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
+#include <phantomdb/env/sealer.hpp>
 #include <phantomdb/storage/btree/frame.hpp>
 #include <phantomdb/storage/btree/tree_cursor.hpp>
 #include <phantomdb/storage/tree_node.hpp>
@@ -60,7 +63,9 @@ inline std::uint32_t pages_for(std::uint64_t bytes, std::size_t page_bytes) {
 }
 
 /// Writes what the file keeps of the page in `from` to `to`: `page_bytes` bytes.
-inline void seal_page(frame& from, std::uint32_t page, std::size_t page_bytes, char* to) {
+inline void seal_page(frame& from, std::uint32_t page, std::size_t page_bytes, char* to,
+                      env::sealing const& sealing = {}) {
+    static_assert(sizeof(frame) == 4 + env::seal_bytes);
     tree_node const& node = *from.node();
     std::size_t const low = sizeof(tree_node) + node.count * sizeof(tree_node::slot);
     std::memset(to, 0, sizeof(frame));
@@ -70,6 +75,8 @@ inline void seal_page(frame& from, std::uint32_t page, std::size_t page_bytes, c
                 node.capacity - node.heap);
     codec::store_fixed(to + 4, page);
     codec::store_fixed(to + 8, node_page_kind);
+    if (sealing)
+        sealing.seal({env::unit_address::page, page}, {to + sizeof(frame), page_bytes - sizeof(frame)}, to + 4);
     codec::store_fixed(to, codec::crc32c({to + 4, page_bytes - 4}));
 }
 
@@ -114,13 +121,18 @@ inline bool is_sound(tree_node const& node, std::size_t capacity, std::size_t pa
 }
 
 /// What is wrong with the `page_bytes` bytes at `bytes`, read from the place of the page that `word` means; empty: nothing.
-inline std::string_view fault_of_page(char const* bytes, std::uint64_t word, unsigned level, std::size_t page_bytes,
-                                      std::uint64_t pages) {
+/// An encrypted page is decrypted in place.
+inline std::string_view fault_of_page(char* bytes, std::uint64_t word, unsigned level, std::size_t page_bytes,
+                                      std::uint64_t pages, env::sealing const& sealing = {}) {
     if (codec::load_fixed<std::uint32_t>(bytes) != codec::crc32c({bytes + 4, page_bytes - 4})) {
         return "its checksum is wrong";
     }
-    if (codec::load_fixed<std::uint32_t>(bytes + 4) != page_of(word) ||
-        codec::load_fixed<std::uint32_t>(bytes + 8) != node_page_kind) {
+    if (sealing) {
+        if (!sealing.unseal({env::unit_address::page, page_of(word)},
+                            {bytes + sizeof(frame), page_bytes - sizeof(frame)}, bytes + 4))
+            return "it was changed, or another page is in its place";
+    } else if (codec::load_fixed<std::uint32_t>(bytes + 4) != page_of(word) ||
+               codec::load_fixed<std::uint32_t>(bytes + 8) != node_page_kind) {
         return "another page is in its place";
     }
     auto const& node = *reinterpret_cast<tree_node const*>(bytes + sizeof(frame));

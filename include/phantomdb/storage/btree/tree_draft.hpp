@@ -126,7 +126,7 @@ public:
     void give_up_node(std::uint64_t word, tree_node const& node) { give_up(Pages::piece(word, node), node.birth); }
     /// Entry i of a leaf has its value no more, if that is outside.
     void give_up_value(tree_node const& leaf, unsigned i) {
-        if (leaf.is_outside(i)) give_up(Pages::value_piece(leaf.payload(i)), Pages::value_birth(leaf.payload(i)));
+        if (leaf.is_outside(i)) give_up(pages().value_piece(leaf.payload(i)), Pages::value_birth(leaf.payload(i)));
     }
 
     /// Gives up the node `word` and all below it. Leaves are not read where `values` says that none has a value outside.

@@ -8,6 +8,7 @@
 #include <phantomdb/base/wait_times.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/page_format.hpp>
+#include <phantomdb/storage/btree/sealed_value.hpp>
 #include <phantomdb/storage/btree/space_map.hpp>
 #include <phantomdb/storage/file_reads.hpp>
 
@@ -33,9 +34,10 @@ struct value_buffer : pinned_bytes {
     std::uint64_t birth = 0;
     std::uint32_t first_page = 0;
     std::uint32_t size = 0;
-    bool is_dirty = false;  ///< the file does not have it yet
-    bool is_freed = false;  ///< nobody needs it any more, but for who writes it
-    unsigned writers = 0;   ///< threads that are writing it just now
+    bool is_dirty = false;   ///< the file does not have it yet
+    bool is_freed = false;   ///< nobody needs it any more, but for who writes it
+    bool is_sealed = false;  ///< The file has its ciphertext.
+    unsigned writers = 0;    ///< threads that are writing it just now
     std::list<value_buffer*>::iterator place{};
 
     char* bytes() { return reinterpret_cast<char*>(this + 1); }
@@ -111,7 +113,7 @@ public:
         bool const at_once = found->writers == 0;
         if (!at_once) {
             found->is_freed = true;
-            unready_.push_back({page, pages_for(found->size, page_bytes_)});
+            unready_.push_back({page, pages_of(found->size)});
         }
         remove(*found);
         return at_once;
@@ -145,6 +147,7 @@ public:
         shrink();
     }
 
+    std::uint32_t pages_of(std::uint64_t size) const { return pages_for(stored_value_bytes(file_, size), page_bytes_); }
     std::uint64_t memory_bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
 private:
@@ -192,7 +195,9 @@ private:
         timed_wait const reading(&wait_times::read_ns);
         std::size_t const size = file_.read(std::uint64_t{page} * page_bytes_, {buffer.bytes(), buffer.size});
         if (size < buffer.size) throw damaged_page(file_.path(), page, page_bytes_, "the file ends within a value");
-        if (codec::crc32c(buffer.value()) != reference.checksum) {
+        if ((file_.sealing() &&
+             !unseal_value(file_, std::uint64_t{page} * page_bytes_, buffer.birth, {buffer.bytes(), buffer.size})) ||
+            codec::crc32c(buffer.value()) != reference.checksum) {
             throw damaged_page(file_.path(), page, page_bytes_, "the checksum of a value is wrong");
         }
         return fresh;
@@ -242,11 +247,7 @@ private:
         try {
             for (; done < unwritten.size(); ++done) {
                 value_buffer& buffer = *unwritten[done];
-                for (std::size_t at = 0; at < buffer.size; at += bytes_at_once) {
-                    std::string_view const part = buffer.value().substr(at, bytes_at_once);
-                    file_.write(std::uint64_t{buffer.first_page} * page_bytes_ + at, part);
-                    pace(part.size());
-                }
+                write_value(buffer, pace);
                 fill_last_page(buffer);
                 lock.lock();
                 finish(buffer, true);
@@ -259,11 +260,29 @@ private:
         }
         lock.lock();
     }
+    template <class Pace>
+    void write_value(value_buffer& buffer, Pace& pace) {
+        std::uint64_t const offset = std::uint64_t{buffer.first_page} * page_bytes_;
+        if (file_.sealing()) {
+            // Two threads can choose the same value. Their ciphertexts differ, so only the first may write it.
+            if (std::lock_guard const alone(sealed_writes_); !buffer.is_sealed) {
+                write_sealed_value(file_, offset, buffer.birth, buffer.value());
+                buffer.is_sealed = true;
+            }
+            return pace(buffer.size);
+        }
+        for (std::size_t at = 0; at < buffer.size; at += bytes_at_once) {
+            std::string_view const part = buffer.value().substr(at, bytes_at_once);
+            file_.write(offset + at, part);
+            pace(part.size());
+        }
+    }
     void fill_last_page(value_buffer const& buffer) {
-        std::size_t const rest = (page_bytes_ - buffer.size % page_bytes_) % page_bytes_;
+        std::uint64_t const size = stored_value_bytes(file_, buffer.size);
+        std::size_t const rest = (page_bytes_ - size % page_bytes_) % page_bytes_;
         if (rest == 0) return;
         std::string const zeros(rest, '\0');
-        file_.write(std::uint64_t{buffer.first_page} * page_bytes_ + buffer.size, zeros);
+        file_.write(std::uint64_t{buffer.first_page} * page_bytes_ + size, zeros);
     }
 
     static constexpr std::size_t bytes_at_once = std::size_t{1} << 20;
@@ -271,6 +290,7 @@ private:
     page_file& file_;
     std::size_t const page_bytes_;
     std::atomic<std::uint64_t> bytes_{0};
+    std::mutex sealed_writes_;  // It guards `is_sealed`.
 
     std::mutex mutex_;  // guards what follows
     std::uint64_t budget_;

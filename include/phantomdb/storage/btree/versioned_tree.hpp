@@ -90,7 +90,7 @@ public:
         try {
             put_payload(key, lsn, static_cast<std::uint32_t>(reference.size()) | tree_node::outside_flag, payload);
         } catch (...) {
-            pages().release(Pages::value_piece(payload));
+            pages().release(pages().value_piece(payload));
             throw;
         }
     }

@@ -13,9 +13,11 @@
 /// Threads: as `persistent_store` says. `copy_piece` counts as `apply`.
 #pragma once
 
+#include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
+#include <phantomdb/env/sealer.hpp>
 #include <phantomdb/storage/hybrid/hybrid_snapshot.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 
@@ -168,6 +170,32 @@ public:
         bool moved = move(main_);
         if (hash_ != nullptr && move(*hash_)) moved = hash_moved_ = true;
         return moved;
+    }
+    /// Writes all files again, and checks that the trees need no key below `first_key`. See `move_to_front` and `merge_fully`.
+    void reseal(std::uint32_t first_key, function_ref<void(function_ref<void()>)> as_writer, function_ref<void()> step,
+                function_ref<void()> write_checkpoint) {
+        constexpr unsigned pieces_per_checkpoint = 64;  // A checkpoint frees the pages that were copied.
+        unsigned pieces = 0;
+        auto const run_piece = [&](auto&& piece) {
+            step();
+            as_writer([&] { piece(), refresh(); });
+            hash_moved_ = true;
+            if (++pieces % pieces_per_checkpoint == 0) write_checkpoint();
+        };
+        hash_->copy_all(run_piece);
+        main_.copy_all(run_piece);
+        lsm_->rewrite_all(step);
+        write_checkpoint();
+
+        auto const refuse = [](finding const& damage) {
+            throw error(errc::data_corrupted, "file \"" + damage.file + "\" is damaged: " + damage.what);
+        };
+        verification const check{refuse, [&](std::uint64_t, std::uint64_t) { step(); }};
+        env::oldest_key_read() = first_key;
+        main_.verify(check);
+        hash_->verify(check);
+        if (env::oldest_key_read() < first_key)
+            throw error(errc::object_in_use, "some pages still use an earlier data key");
     }
     /// Has later readers use what the engines' files are now, so that those of the last batch can go. Counts as `apply`.
     void refresh() {

@@ -149,6 +149,20 @@ public:
         if (merge_piece(true)) finish();
     }
 
+    /// Replaces every run file and both manifests. `step` is as for `merge_fully`.
+    template <class Step>
+    void rewrite_all(Step&& step) {
+        {
+            std::lock_guard const no_merge(merge_mutex_), no_flush(flush_mutex_);
+            first_kept_file_ = files_.next_file();
+        }
+        while (has_files_to_rewrite(*state())) {
+            step();
+            merge_piece(true);
+        }
+        for (int manifests = 0; manifests < 2; ++manifests) files_.install([](auto&) {}, [](auto const&) {});
+    }
+
     /// Makes later flushes and merges write the rows of `table` as column groups, or without a shape as rows. The store
     /// does not keep this across a restart. The shape must satisfy `codec::is_shape`.
     void set_shape(std::uint32_t table, std::optional<std::string_view> shape) { files_.set_shape(table, shape); }
@@ -330,12 +344,20 @@ private:
 
     // ---- merging ----
 
+    bool has_files_to_rewrite(state_type const& in) const {
+        auto const is_old = [this](piece_type const& piece) { return piece.file->record().number < first_kept_file_; };
+        return std::ranges::any_of(in.runs,
+                                   [&](auto const& run) { return std::ranges::any_of(run->pieces(), is_old); });
+    }
+
     /// One step of a merge; false where there is nothing to merge. `whole`: also of one that is not worth it yet.
     bool merge_piece(bool whole = false) {
         std::lock_guard const hold(merge_mutex_);
         auto const now = state();
         auto choice = lsm::choose_merge<Environment>(now->runs);
         if (!choice && whole) choice = lsm::merge_of_all<Environment>(now->runs);
+        if (!choice && whole && has_files_to_rewrite(*now))
+            choice = lsm::merge_choice{0, now->runs.size(), lsm::last_level, false, true};
         if (!choice) return false;
         lsm::run_list<Environment> const inputs(now->runs.begin() + static_cast<std::ptrdiff_t>(choice->first),
                                                 now->runs.begin() + static_cast<std::ptrdiff_t>(choice->end));
@@ -344,7 +366,7 @@ private:
         auto const style = choice->level == lsm::last_level ? lsm::last_style : lsm::upper_style;
         auto step = lsm::merge_some<Environment>(
             inputs, choice->oldest, piece_bytes(), [&] { return files_.make_writer(style, lowest); },
-            [&] { flush_one(); });
+            [&] { flush_one(); }, first_kept_file_);
 
         std::vector<typename lsm::store_directory<Environment>::written> written;
         if (step.written != nullptr) written.push_back({std::move(step.written), {}});
@@ -437,7 +459,7 @@ private:
     std::shared_ptr<lsm::store_state<Environment> const> state_;
     lsn_type visible_ = 0;
 
-    std::atomic<std::uint64_t> checkpoints_{0}, merges_{0};
+    std::atomic<std::uint64_t> checkpoints_{0}, merges_{0}, first_kept_file_{0};
 };
 
 }  // namespace phantomdb::storage

@@ -7,6 +7,8 @@
 ///              varint level · u8 role (`run_role`) · varint count of pieces; for each: varint number of the file · varint bytes ·
 ///              u32 CRC32C of its footer · varint length · from
 ///
+/// In format 2, the body is encrypted and followed by its seal.
+///
 /// Writing: all runs it names are durable, with their names. It is written under another name, synced, renamed to the
 /// next number, and the directory synced: what has this name is complete. The one before stays, with all files it
 /// names, until the next.
@@ -29,7 +31,7 @@
 
 namespace phantomdb::storage::lsm {
 
-inline constexpr std::uint32_t manifest_format = 1;
+inline constexpr std::uint32_t manifest_format = 1, sealed_manifest_format = 2;
 inline constexpr std::string_view manifest_magic = "PhantomM";
 inline constexpr std::string_view manifest_prefix = "manifest-";
 inline constexpr std::string_view unfinished_manifest = "unfinished-manifest";
@@ -58,7 +60,7 @@ struct manifest {
         return found;
     }
 
-    std::string encode() const {
+    std::string encode(env::sealing const& sealing = {}) const {
         std::string body;
         codec::append_fixed(body, number);
         codec::append_fixed(body, applied);
@@ -75,23 +77,29 @@ struct manifest {
                 codec::append_bytes(body, p.from);
             }
         }
+        sealing.append_seal({env::unit_address::manifest}, body);
         std::string out(manifest_magic);
-        codec::append_fixed(out, manifest_format);
+        codec::append_fixed(out, sealing ? sealed_manifest_format : manifest_format);
         codec::append_fixed(out, codec::crc32c(body, codec::crc32c(out)));
         return out + body;
     }
     /// Throws data_corrupted, feature_not_supported.
-    static manifest decode(std::string_view in, std::string const& path, std::uint64_t number) {
+    static manifest decode(std::string_view in, std::string const& path, std::uint64_t number,
+                           env::sealing const& sealing = {}) {
         if (in.size() < 40 || !in.starts_with(manifest_magic) ||
             codec::crc32c(in.substr(16), codec::crc32c(in.substr(0, 12))) !=
                 codec::load_fixed<std::uint32_t>(in.data() + 12)) {
             throw damaged_file(path, 0, "The checksum of a list of runs is wrong.");
         }
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(in.data() + 8);
-        if (format != manifest_format) {
+        if (format != manifest_format && !(sealing && format == sealed_manifest_format)) {
             throw error(errc::feature_not_supported, "file \"" + path + "\" has format " + std::to_string(format) +
                                                          ", which this version of PhantomDB does not support");
         }
+        std::string plain(in);
+        if (!sealing.remove_seal({env::unit_address::manifest}, plain, 16))
+            throw damaged_file(path, 0, "A list of runs was changed or moved.");
+        in = plain;
         manifest m;
         m.number = codec::load_fixed<std::uint64_t>(in.data() + 16);
         m.applied = codec::load_fixed<std::uint64_t>(in.data() + 24);
@@ -137,7 +145,7 @@ manifest read_manifest(Environment& environment, std::string const& directory, s
     auto const file = environment.open(path, env::open_mode::read);
     std::string bytes(file.size(), '\0');
     bytes.resize(file.read_at(0, bytes));
-    return manifest::decode(bytes, path, number);
+    return manifest::decode(bytes, path, number, env::sealing_of(path));
 }
 
 /// Makes `next` the newest, durably. Runs it names are synced already, but not the directory.
@@ -146,7 +154,7 @@ template <env::environment Environment>
 std::uint64_t write_manifest(writing<Environment> const& to, manifest const& next) {
     std::string const unfinished = env::join(to.directory, unfinished_manifest);
     std::string const name = env::join(to.directory, numbered_name(manifest_prefix, next.number));
-    std::string const bytes = next.encode();
+    std::string const bytes = next.encode(env::sealing_of(name));
     {
         auto file = to.environment.open(unfinished, env::open_mode::create);
         file.write_at(0, bytes);

@@ -174,10 +174,10 @@ struct merge_step {
 };
 
 /// Merges `inputs` (newest first) up to some key. `make()` begins a file, `most_bytes` is about what it may have; `pause()` is
-/// called now and then. Throws as reading and writing do.
+/// called now and then. Throws as reading and writing do. Files with numbers below `first_kept` are always rewritten.
 template <env::environment Environment, class Make, class Pause>
 merge_step<Environment> merge_some(run_list<Environment> const& inputs, bool oldest, std::uint64_t most_bytes,
-                                   Make&& make, Pause&& pause) {
+                                   Make&& make, Pause&& pause, std::uint64_t first_kept = 0) {
     std::string from;
     std::vector<erased_span> all_spans;
     for (auto const& run : inputs) {
@@ -197,8 +197,8 @@ merge_step<Environment> merge_some(run_list<Environment> const& inputs, bool old
         bool const is_clear =
             spans.empty() || (oldest && file.spans().empty() && spans.within(p.least, p.greatest + '\0').empty());
         std::uint64_t const bytes = file.groups().empty() ? file.record().bytes : 2 * p.entry_bytes;
-        return is_clear && bytes >= most_bytes / 4 && (!oldest || p.erasures == 0) &&
-               std::none_of(at.begin(), at.end(), meets);
+        return is_clear && file.record().number >= first_kept && bytes >= most_bytes / 4 &&
+               (!oldest || p.erasures == 0) && std::none_of(at.begin(), at.end(), meets);
     };
     merge_step<Environment> step;
     std::uint64_t paused_at = 0;

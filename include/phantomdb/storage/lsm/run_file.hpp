@@ -39,7 +39,7 @@ public:
         }
         std::string footer(std::min<std::uint64_t>(size, footer_bytes), '\0');
         read(size - footer.size(), footer);
-        run_footer const f = run_footer::decode(footer, path_, size, record.number);
+        run_footer const f = run_footer::decode(footer, path_, size, record.number, static_cast<bool>(sealing_));
         std::uint64_t offset = size - footer_bytes;
         if (codec::crc32c(footer) != record.checksum) throw damaged_file(path_, offset, "This is another run.");
         offset -= f.properties;
@@ -239,7 +239,7 @@ private:
 
     block parse(std::size_t i, std::string_view stored) const {
         std::uint64_t const offset = index_.offset(i);
-        unpacked raw = unpack(stored, path_, record_.number, offset);
+        unpacked raw = unpack(stored, path_, record_.number, offset, sealing_);
         block made;
         if (!made.open(std::move(raw.bytes), raw.size, properties_.lowest)) throw wrong(offset, "A block");
         // That the block is where the index says is what searches rely on.
@@ -253,7 +253,7 @@ private:
     unpacked part(std::uint64_t offset, std::uint64_t bytes) const {
         std::string stored(bytes, '\0');
         read(offset, stored);
-        return unpack(stored, path_, record_.number, offset);
+        return unpack(stored, path_, record_.number, offset, sealing_);
     }
     void read(std::uint64_t offset, std::string& into) const {
         if (file_.read_at(offset, into) != into.size()) throw damaged_file(path_, offset, "The file is cut short.");
@@ -265,6 +265,7 @@ private:
 
     run_record const record_;
     std::string const path_;
+    env::sealing const sealing_ = env::sealing_of(path_);
     typename Environment::file_type file_;
     block_cache& cache_;
     std::atomic<std::uint64_t>& read_bytes_;

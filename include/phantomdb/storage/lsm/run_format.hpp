@@ -18,12 +18,15 @@
 /// A file has format 2 if some of its blocks belong to column groups (storage/columnar/group_format.hpp), and otherwise
 /// format 1. The index counts the pieces of a group among the bytes of its last block.
 ///
+/// Formats 3 and 4 are these two, encrypted: each piece has its seal before its checksum.
+///
 /// Nothing lies between the pieces: every bit of the file is under some checksum.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
+#include <phantomdb/env/sealer.hpp>
 #include <phantomdb/storage/block_codec.hpp>
 #include <phantomdb/storage/lsm/key_head.hpp>
 #include <phantomdb/storage/span_set.hpp>
@@ -39,7 +42,7 @@
 
 namespace phantomdb::storage::lsm {
 
-inline constexpr std::uint32_t run_format_version = 1, grouped_run_format_version = 2;
+inline constexpr std::uint32_t run_format_version = 1, grouped_run_format_version = 2, sealed_format_step = 2;
 inline constexpr std::string_view run_magic = "PhantomR";
 inline constexpr std::string_view run_prefix = "run-";
 inline constexpr std::size_t footer_bytes = 56;
@@ -111,29 +114,34 @@ struct run_properties {
 struct run_footer {
     std::uint64_t index = 0, filter = 0, spans = 0, properties = 0;  ///< bytes
     std::uint64_t number = 0;
-    bool has_groups = false;
+    bool has_groups = false, is_sealed = false;
 
     std::string encode() const {
         std::string out;
         for (std::uint64_t const n : {index, filter, spans, properties, number}) codec::append_fixed(out, n);
-        codec::append_fixed(out, has_groups ? grouped_run_format_version : run_format_version);
+        codec::append_fixed(
+            out, (has_groups ? grouped_run_format_version : run_format_version) + (is_sealed ? sealed_format_step : 0));
         codec::append_fixed(out, codec::crc32c(out));
         return out.append(run_magic);
     }
     /// The footer of a file of `size` bytes. Throws data_corrupted, feature_not_supported.
-    static run_footer decode(std::string_view in, std::string const& path, std::uint64_t size, std::uint64_t number) {
+    static run_footer decode(std::string_view in, std::string const& path, std::uint64_t size, std::uint64_t number,
+                             bool is_sealed = false) {
         std::uint64_t const offset = size - std::min<std::uint64_t>(size, footer_bytes);
         if (in.size() != footer_bytes || !in.ends_with(run_magic) ||
             codec::crc32c(in.substr(0, 44)) != codec::load_fixed<std::uint32_t>(in.data() + 44)) {
             throw damaged_file(path, offset, "The footer of a run is missing or wrong.");
         }
         std::uint32_t const format = codec::load_fixed<std::uint32_t>(in.data() + 40);
-        if (format != run_format_version && format != grouped_run_format_version) {
+        std::uint32_t const step = is_sealed ? sealed_format_step : 0;
+        if (is_sealed && format <= step) throw damaged_file(path, offset, "It is not encrypted.");
+        if (format != run_format_version + step && format != grouped_run_format_version + step) {
             throw error(errc::feature_not_supported, "file \"" + path + "\" has format " + std::to_string(format) +
                                                          ", which this version of PhantomDB does not support");
         }
         run_footer f;
-        f.has_groups = format == grouped_run_format_version;
+        f.has_groups = format == grouped_run_format_version + step;
+        f.is_sealed = is_sealed;
         std::uint64_t* const fields[] = {&f.index, &f.filter, &f.spans, &f.properties, &f.number};
         for (std::size_t i = 0; i < 5; ++i) *fields[i] = codec::load_fixed<std::uint64_t>(in.data() + 8 * i);
         std::uint64_t left = offset;
@@ -148,9 +156,10 @@ struct run_footer {
 
 /// Puts the trailer behind the bytes of a stored piece.
 inline void append_stored_trailer(std::string& bytes, std::uint64_t size, block_codec codec, std::uint64_t number,
-                                  std::uint64_t offset) {
+                                  std::uint64_t offset, env::sealing const& sealing = {}) {
     codec::append_fixed(bytes, static_cast<std::uint32_t>(size));
     bytes.push_back(static_cast<char>(codec));
+    sealing.append_seal({env::unit_address::run_piece, number, offset}, bytes);
     std::string place;
     codec::append_fixed(place, number);
     codec::append_fixed(place, offset);
@@ -165,8 +174,10 @@ struct unpacked {
 };
 
 /// Checks and decompresses a stored piece that was read at `offset`. Throws data_corrupted, feature_not_supported.
-inline unpacked unpack(std::string_view stored, std::string const& path, std::uint64_t number, std::uint64_t offset) {
-    if (stored.size() < stored_trailer_bytes) throw damaged_file(path, offset, "A piece is cut short.");
+inline unpacked unpack(std::string_view stored, std::string const& path, std::uint64_t number, std::uint64_t offset,
+                       env::sealing const& sealing = {}) {
+    if (stored.size() < stored_trailer_bytes + sealing.overhead_bytes())
+        throw damaged_file(path, offset, "A piece is cut short.");
     std::string place;
     codec::append_fixed(place, number);
     codec::append_fixed(place, offset);
@@ -175,7 +186,13 @@ inline unpacked unpack(std::string_view stored, std::string const& path, std::ui
         codec::load_fixed<std::uint32_t>(stored.data() + checked)) {
         throw damaged_file(path, offset, "A checksum is wrong.");
     }
-    std::size_t const payload = stored.size() - stored_trailer_bytes;
+    std::size_t const payload = stored.size() - stored_trailer_bytes - sealing.overhead_bytes();
+    std::string plain;
+    if (sealing) {
+        if (!sealing.unseal({env::unit_address::run_piece, number, offset}, plain.assign(stored, 0, checked)))
+            throw damaged_file(path, offset, "A piece was changed or moved.");
+        stored = plain;
+    }
     unpacked made;
     made.size = codec::load_fixed<std::uint32_t>(stored.data() + payload);
     auto const codec = static_cast<std::uint8_t>(stored[payload + 4]);

@@ -107,6 +107,7 @@ public:
         run_footer footer;
         footer.has_groups = !directory_.empty();
         footer.number = number_;
+        footer.is_sealed = static_cast<bool>(sealing_);
         footer.index = store(index_.encode(), style_.codec);
         footer.filter = store(bloom_filter::make(hashes_, style_.filter_bits), block_codec::raw);
         footer.spans = store(encode_spans(spans_), style_.codec);
@@ -210,7 +211,7 @@ private:
         return append(packed_, bytes.size(), compressor_.compress(codec, bytes, packed_));
     }
     std::uint64_t append(std::string& packed, std::size_t size, block_codec codec) {
-        append_stored_trailer(packed, size, codec, number_, offset_);
+        append_stored_trailer(packed, size, codec, number_, offset_, sealing_);
         pending_ += packed;
         offset_ += packed.size();
         return packed.size();
@@ -227,6 +228,7 @@ private:
     std::uint64_t const number_;
     run_style const style_;
     std::string const path_;
+    env::sealing const sealing_ = env::sealing_of(path_);
     std::optional<typename Environment::file_type> file_;
     bool kept_ = false;
     block_builder block_;

@@ -94,6 +94,7 @@ public:
         std::lock_guard const hold(install_mutex_);
         return current_.number;
     }
+    std::uint64_t next_file() const { return next_file_; }
     lsn_type durable() const { return durable_.load(std::memory_order_acquire); }
 
     std::unique_ptr<run_writer<Environment>> make_writer(run_style style, lsn_type lowest) {

@@ -43,6 +43,7 @@ public:
 private:
     friend class spill_extent;
 
+    std::uint64_t capacity_for(std::uint64_t bytes) const;
     std::uint64_t allocate(std::uint64_t bytes);
     void deallocate(std::uint64_t offset, std::uint64_t bytes) noexcept;
 

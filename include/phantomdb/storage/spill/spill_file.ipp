@@ -4,6 +4,8 @@
 #include <phantomdb/env/open_files.hpp>
 #include <phantomdb/storage/spill/spill_file.hpp>
 
+#include <algorithm>
+
 namespace phantomdb::storage {
 
 namespace {
@@ -11,6 +13,47 @@ namespace {
 std::uint64_t extent_capacity(std::uint64_t bytes) {
     std::uint64_t const unit = bytes < 4096 ? 64 : 4096;
     return (bytes + unit - 1) / unit * unit;
+}
+
+/// An encrypted extent has a seal behind each piece, so that a part of it can be read.
+constexpr std::size_t sealed_piece_bytes = 4096, plain_piece_bytes = sealed_piece_bytes - env::seal_bytes,
+                      pieces_per_call = 32;
+
+std::uint64_t sealed_extent_bytes(std::uint64_t bytes) {
+    return bytes + (bytes + plain_piece_bytes - 1) / plain_piece_bytes * env::seal_bytes;
+}
+
+void write_sealed_extent(spill_space::file& file, std::uint64_t offset, std::string_view bytes) {
+    for (std::string pieces; !bytes.empty(); offset += pieces.size()) {
+        pieces.clear();
+        for (std::size_t i = 0; i < pieces_per_call && !bytes.empty(); ++i) {
+            std::size_t const start = pieces.size();
+            pieces += bytes.substr(0, plain_piece_bytes);
+            bytes.remove_prefix(pieces.size() - start);
+            file.sealing.append_seal({env::unit_address::block, offset + start}, pieces, start);
+        }
+        file.write(offset, pieces);
+    }
+}
+
+/// Fills `out` from the byte `first` on of the extent at `offset`, which has `size` plain bytes.
+void read_sealed_extent(spill_space::file const& file, std::uint64_t offset, std::size_t size, std::size_t first,
+                        std::span<char> out) {
+    std::size_t skipped = first % plain_piece_bytes;
+    std::uint64_t const end =
+        offset + std::min<std::uint64_t>(sealed_extent_bytes(size), (first + out.size() + plain_piece_bytes - 1) /
+                                                                        plain_piece_bytes * sealed_piece_bytes);
+    offset += first / plain_piece_bytes * sealed_piece_bytes;
+    for (std::string pieces; !out.empty(); offset += pieces.size()) {
+        pieces.resize(std::min<std::uint64_t>(end - offset, pieces_per_call * sealed_piece_bytes));
+        if (file.read(offset, pieces) != pieces.size()) throw_damaged_spill_file();
+        for (std::size_t at = 0; at < pieces.size(); at += sealed_piece_bytes) {
+            std::span const piece(&pieces[at], std::min(sealed_piece_bytes, pieces.size() - at));
+            if (!file.sealing.unseal({env::unit_address::block, offset + at}, piece)) throw_damaged_spill_file();
+            std::string_view const plain(piece.data(), piece.size() - env::seal_bytes);
+            out = out.subspan(plain.copy(out.data(), out.size(), std::exchange(skipped, 0)));
+        }
+    }
 }
 
 constinit std::atomic<std::int64_t> open_spill_files{0};
@@ -32,13 +75,14 @@ std::unique_ptr<spill_space::file> create_counted_file(spill_space& space) {
 void throw_damaged_spill_file() { throw error(errc::io_error, "a temporary file is truncated or damaged"); }
 
 spill_extent::~spill_extent() {
-    if (file_ != nullptr) file_->deallocate(offset_, extent_capacity(size_));
+    if (file_ != nullptr) file_->deallocate(offset_, file_->capacity_for(size_));
 }
 
 void spill_extent::read(std::size_t offset, std::size_t bytes, std::string& out) const {
     if (offset > size_ || bytes > size_ - offset) throw_damaged_spill_file();
     out.resize(bytes);
     file_->account_->bytes_read += bytes;
+    if (file_->file_->sealing) return read_sealed_extent(*file_->file_, offset_, size_, offset, out);
     if (file_->file_->read(offset_ + offset, out) != bytes) throw_damaged_spill_file();
 }
 
@@ -58,10 +102,15 @@ spill_file::~spill_file() {
 }
 
 spill_extent spill_file::write(std::string_view bytes) {
-    spill_extent extent(shared_from_this(), allocate(extent_capacity(bytes.size())), bytes.size());
-    file_->write(extent.offset_, bytes);
+    spill_extent extent(shared_from_this(), allocate(capacity_for(bytes.size())), bytes.size());
+    if (file_->sealing) write_sealed_extent(*file_, extent.offset_, bytes);
+    else file_->write(extent.offset_, bytes);
     account_->bytes_written += bytes.size();
     return extent;
+}
+
+std::uint64_t spill_file::capacity_for(std::uint64_t bytes) const {
+    return extent_capacity(file_->sealing ? sealed_extent_bytes(bytes) : bytes);
 }
 
 std::uint64_t spill_file::allocate(std::uint64_t bytes) {

@@ -33,7 +33,9 @@ private:
     class open_file final : public file {
     public:
         open_file(Environment& environment, std::string path)
-            : name_{environment, std::move(path)}, file_(environment.open(name_.path, env::open_mode::create)) {}
+            : name_{environment, std::move(path)}, file_(environment.open(name_.path, env::open_mode::create)) {
+            sealing = env::temporary_sealing_of(name_.path);
+        }
 
         open_file(open_file const&) = delete;
         open_file& operator=(open_file const&) = delete;

@@ -1,6 +1,8 @@
 /// @file Defines `spill_space`, the folder of temporary files, and `spill_account`, one session's use of it.
 #pragma once
 
+#include <phantomdb/env/sealer.hpp>
+
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -23,6 +25,8 @@ public:
         virtual void write(std::uint64_t offset, std::string_view bytes) = 0;
         /// Returns the number of bytes read.
         virtual std::size_t read(std::uint64_t offset, std::span<char> into) const = 0;
+
+        env::sealing sealing;  ///< `spill_file` applies it.
     };
 
     virtual ~spill_space() = default;

@@ -23,6 +23,8 @@ class replica;
 
 namespace phantomdb::log_archive {
 
+class group_archive;
+
 struct archiver_status {
     std::string folder;
     std::string file;  ///< This is the newest file of the root group, and the LSN in `statistics` is that group's too.
@@ -32,8 +34,8 @@ struct archiver_status {
 /// A node that archives has one. It is thread-safe.
 class group_archiver {
 public:
-    /// Returns null if the node in `directory` does not archive. `root` outlives `stop`.
-    static std::unique_ptr<group_archiver> open(std::string const& directory, cluster::replica& root,
+    /// Returns null without an archive. `root` outlives `stop`.
+    static std::unique_ptr<group_archiver> open(std::unique_ptr<group_archive> archive, cluster::replica& root,
                                                 mvcc::background_listener listener);
     class state;
     explicit group_archiver(std::unique_ptr<state> parts);

@@ -7,9 +7,8 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/instance/archive/groups/archiver.hpp>
-#include <phantomdb/instance/archive/groups/folder.hpp>
+#include <phantomdb/instance/archive/groups/group_archive.hpp>
 #include <phantomdb/instance/archive/groups/marking_log.hpp>
-#include <phantomdb/instance/archive/groups/segment_writer.hpp>
 
 #include <algorithm>
 #include <chrono>
@@ -26,8 +25,11 @@ namespace phantomdb::log_archive {
 
 class group_archiver::state {
 public:
-    state(std::string folder, cluster::replica& root, mvcc::background_listener listener)
-        : folder_(std::move(folder)), root_(root), listener_(std::move(listener)), status_{folder_, {}, {}} {}
+    state(std::unique_ptr<group_archive> archive, cluster::replica& root, mvcc::background_listener listener)
+        : archive_(std::move(archive)),
+          root_(root),
+          listener_(std::move(listener)),
+          status_{archive_->location(), {}, {}} {}
 
     std::shared_ptr<std::atomic<storage::lsn_type>> floor_of(group_id group) {
         std::lock_guard const hold(mutex_);
@@ -71,7 +73,7 @@ private:
     static constexpr storage::lsn_type first_commit = 2;  // LSN 1 stands for an empty group.
 
     struct group_progress {
-        std::unique_ptr<segment_writer> writer;
+        std::unique_ptr<entry_writer> writer;
         storage::lsn_type archived = 0, applied = 0;  // These are of the last round.
         unsigned stalled_rounds = 0;
     };
@@ -166,7 +168,7 @@ private:
                 throw error(errc::object_not_in_prerequisite_state, "the cluster's leader does not archive")
                     .with_hint("Start all nodes with --archive.");
             }
-            claim_archive(folder_, cluster_identity);
+            archive_->claim(cluster_identity, cluster::number_of(node_->self()));
         } catch (error const& failure) {
             groups_.clear();
             return failure;
@@ -180,13 +182,15 @@ private:
             } catch (error const& failure) {
                 progress.writer.reset();
                 if (!first_failure) first_failure = failure;
+                if (failure.code == errc::connection_failure)
+                    break;  // Each further group would wait for a timeout too.
             }
         }
         return first_failure;
     }
 
     void archive_group(cluster::group_replica& replica, group_progress& progress, bool is_last) {
-        auto const end = read_archive_end(group_folder(folder_, replica.group()));
+        auto const end = archive_->end(replica.group());
         storage::lsn_type const archived = end ? end->position.lsn : 0, applied = replica.shard().log().last();
         note_end(replica.group(), end.value_or(archive_end{}));
         bool const is_stalled = archived == progress.archived && archived < progress.applied;
@@ -219,7 +223,7 @@ private:
 
     /// Returns false if the replica began with a Raft snapshot, and so lacks the next entry.
     bool copy_entries(cluster::group_replica& replica, std::optional<archive_end> const& end, bool may_begin_late,
-                      std::unique_ptr<segment_writer>& writer) {
+                      std::unique_ptr<entry_writer>& writer) {
         struct entries_missing : std::exception {};
         storage::lsn_type const archived = end ? end->position.lsn : 0;
         bool has_copied = false;
@@ -230,9 +234,8 @@ private:
             }
             if (writer == nullptr) {
                 if (!end && lsn > first_commit && !may_begin_late) throw entries_missing();
-                writer = std::make_unique<segment_writer>(group_folder(folder_, replica.group()),
-                                                          cluster::number_of(node_->self()),
-                                                          end ? end->position : position_before(replica, lsn));
+                writer = archive_->append(replica.group(), cluster::number_of(node_->self()),
+                                          end ? end->position : position_before(replica, lsn));
             }
             if (lsn != writer->position().lsn + 1) throw entries_missing();
             writer->add(batch);
@@ -268,7 +271,8 @@ private:
 
     error diverged(group_id group) const {
         return error(errc::object_not_in_prerequisite_state, "the log of Raft group " + std::to_string(group) +
-                                                                 " does not continue archive \"" + folder_ + "\"")
+                                                                 " does not continue archive \"" +
+                                                                 archive_->location() + "\"")
             .with_hint("Start all nodes with --archive and an empty folder, then take a backup.");
     }
 
@@ -278,7 +282,7 @@ private:
         if (group != cluster::root_group || end.position.lsn == 0) return;
         std::lock_guard const hold(mutex_);
         status_.statistics.lsn = end.position.lsn;
-        status_.file = env::join(group_folder({}, group), group_segment_name(end.position.segment, end.node));
+        status_.file = archive_->file_name(group, end);
     }
 
     void report(std::optional<error> const& failure) {
@@ -294,7 +298,7 @@ private:
         root_.tell_trouble(failure ? "archive failed: " + message + ". " + failure->hint : "archive works again");
     }
 
-    std::string const folder_;
+    std::unique_ptr<group_archive> const archive_;
     cluster::replica& root_;
     mvcc::background_listener const listener_;
     cluster::group_node* node_ = nullptr;
@@ -312,11 +316,10 @@ private:
     std::thread thread_;
 };
 
-std::unique_ptr<group_archiver> group_archiver::open(std::string const& directory, cluster::replica& root,
+std::unique_ptr<group_archiver> group_archiver::open(std::unique_ptr<group_archive> archive, cluster::replica& root,
                                                      mvcc::background_listener listener) {
-    std::string folder = folder_of_node(directory);
-    if (folder.empty()) return nullptr;
-    return std::make_unique<group_archiver>(std::make_unique<state>(std::move(folder), root, std::move(listener)));
+    if (!archive) return nullptr;
+    return std::make_unique<group_archiver>(std::make_unique<state>(std::move(archive), root, std::move(listener)));
 }
 
 group_archiver::group_archiver(std::unique_ptr<state> parts) : state_(std::move(parts)) {}

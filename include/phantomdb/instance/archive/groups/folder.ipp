@@ -6,6 +6,8 @@
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/archive/groups/format.hpp>
+#include <phantomdb/instance/archive/groups/group_reader.hpp>
+#include <phantomdb/instance/archive/groups/segment_writer.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
 #include <phantomdb/storage/segment_files.hpp>
 
@@ -61,15 +63,42 @@ void create_cluster_archive(std::string const& folder) {
     write_small_file(folder, format_note_name, format_note());
 }
 
+class folder_archive final : public group_archive {
+public:
+    explicit folder_archive(std::string folder) : folder_(std::move(folder)) {}
+
+    std::string const& location() const override { return folder_; }
+    std::string identity() override { return identity_of_archive(folder_); }
+    void claim(std::string const& identity, std::uint64_t) override { claim_archive(folder_, identity); }
+    std::optional<archive_end> end(group_id group) override { return read_archive_end(group_folder(folder_, group)); }
+    std::string file_name(group_id group, archive_end const& end) const override {
+        return env::join(group_folder({}, group), group_segment_name(end.position.segment, end.node));
+    }
+    std::unique_ptr<entry_writer> append(group_id group, std::uint64_t node, archive_position const& start) override {
+        return std::make_unique<segment_writer>(group_folder(folder_, group), node, start);
+    }
+    std::unique_ptr<entry_reader> read(group_id group, position_test const& is_early_enough) override {
+        return std::make_unique<group_reader>(group_folder(folder_, group), is_early_enough);
+    }
+
+private:
+    std::string const folder_;
+};
+
 }  // namespace
+
+std::unique_ptr<group_archive> open_folder_archive(std::string folder) {
+    return std::make_unique<folder_archive>(std::move(folder));
+}
 
 void choose_for_server(std::string const& directory, std::string const& folder, bool becomes_node) {
     env::native environment;
     bool const is_for_cluster = !folder.empty() && (becomes_node || cluster::is_node(environment, directory));
-    if (is_for_cluster) create_cluster_archive(folder);
+    if (is_for_cluster && !is_url(folder)) create_cluster_archive(folder);
     choose(directory, is_for_cluster ? std::string() : folder);
     auto const alone = mvcc::lock_directory(environment, directory, true);
-    if (is_for_cluster) return write_small_file(directory, node_note_name, env::real_path(folder));
+    if (is_for_cluster)
+        return write_small_file(directory, node_note_name, is_url(folder) ? folder : env::real_path(folder));
     environment.remove(env::join(directory, node_note_name));
     environment.sync_directory(directory);
 }

@@ -108,11 +108,15 @@ struct archive_position {
     /// Returns nothing unless `file` begins with a sound position.
     static std::optional<archive_position> read(env::native::file_type const& file) {
         std::array<char, stored_bytes> stored{};
+        return parse({stored.data(), file.read_at(0, stored)});
+    }
+    static std::optional<archive_position> parse(std::string_view stored) {
+        if (stored.size() < stored_bytes) return std::nullopt;
         auto const u32_at = [&](std::size_t at) { return codec::load_fixed<std::uint32_t>(stored.data() + at); };
         auto const u64_at = [&](std::size_t at) { return codec::load_fixed<std::uint64_t>(stored.data() + at); };
-        std::string_view const content(stored.data(), stored_bytes - sizeof(std::uint32_t));
-        if (file.read_at(0, stored) != stored_bytes || !content.starts_with(magic) ||
-            u32_at(8) != group_archive_format || u32_at(content.size()) != codec::crc32c(content))
+        std::string_view const content = stored.substr(0, stored_bytes - sizeof(std::uint32_t));
+        if (!content.starts_with(magic) || u32_at(8) != group_archive_format ||
+            u32_at(content.size()) != codec::crc32c(content))
             return std::nullopt;
         return archive_position{u64_at(16), u32_at(12), u64_at(24), instant(std::chrono::microseconds(u64_at(32))),
                                 u64_at(40)};

@@ -1,7 +1,7 @@
 /// @file Defines `group_reader`, which reads one group's log from a cluster's WAL archive. Private to the library.
 #pragma once
 
-#include <phantomdb/instance/archive/groups/format.hpp>
+#include <phantomdb/instance/archive/groups/group_archive.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -66,7 +66,7 @@ private:
 };
 
 /// Joins the segments of all nodes, up to where the archive ended when it was made. Throws `io_error`.
-class group_reader {
+class group_reader final : public entry_reader {
 public:
     /// Starts at the last segment whose header `is_early_enough`, or else at the first one.
     group_reader(std::string folder_of_group, std::function<bool(archive_position const&)> const& is_early_enough)
@@ -91,17 +91,13 @@ public:
         }
     }
 
-    /// Returns the position of the current entry, or the one before the first.
-    archive_position const& position() const { return position_; }
-    /// The batch is valid until the next call of `next`.
-    std::string_view batch() const { return cursor_->batch(); }
-    std::optional<instant> mark() const { return cursor_->mark(); }
-    storage::lsn_type last_lsn() const { return end_; }
-    std::string const& folder() const { return folder_; }
-    /// Returns false if `next` has stopped at a damaged or missing file.
-    bool is_at_end() const { return position_.lsn >= end_; }
+    archive_position const& position() const override { return position_; }
+    std::string_view batch() const override { return cursor_->batch(); }
+    std::optional<instant> mark() const override { return cursor_->mark(); }
+    storage::lsn_type last_lsn() const override { return end_; }
+    std::string const& folder() const override { return folder_; }
 
-    bool next() {
+    bool next() override {
         if (is_at_end() || cursor_ == nullptr || (!cursor_->next() && !change_segment())) return false;
         position_ = cursor_->position();
         return true;

@@ -1,7 +1,9 @@
-/// @file Defines `open_replay`, which chooses how a backup is brought up to a later time. Private to the library.
+/// @file Defines how the backup of a cluster is brought up to a later time. Private to the library.
 #pragma once
 
+#include <phantomdb/instance/archive/groups/merged_log.hpp>
 #include <phantomdb/instance/archive/replay.hpp>
+#include <phantomdb/instance/backup_content.hpp>
 
 #include <memory>
 #include <optional>
@@ -9,10 +11,11 @@
 
 namespace phantomdb::log_archive {
 
-/// Returns the replay of a single server's archive or of a cluster's, whichever `folder` holds. `facts` are those of the
-/// backup in `file`. It checks the archive, and throws as `replay` and `choose_restore_point` do.
-std::unique_ptr<archive_replay> open_replay(std::string const& folder, std::string const& file,
-                                            storage::image_facts const& facts, std::optional<instant> until,
-                                            storage::image_progress const& progress);
+backup_origin read_backup_origin(sql::backup_content const& content);
+
+/// Checks the archive, and throws as `choose_restore_point` does.
+std::unique_ptr<archive_replay> open_group_replay(std::shared_ptr<group_archive> archive,
+                                                  sql::backup_content const& content, std::optional<instant> until,
+                                                  storage::image_progress const& progress);
 
 }  // namespace phantomdb::log_archive

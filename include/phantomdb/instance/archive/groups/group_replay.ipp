@@ -7,38 +7,35 @@
 #include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/single_store.hpp>
-#include <phantomdb/instance/archive/groups/folder.hpp>
 #include <phantomdb/instance/archive/groups/group_replay.hpp>
 #include <phantomdb/instance/archive/groups/restore_point.hpp>
 #include <phantomdb/mvcc/staging/records.hpp>
-#include <phantomdb/storage/image_chain.hpp>
 
 #include <algorithm>
 #include <utility>
 
 namespace phantomdb::log_archive {
 
-namespace {
-
-backup_origin read_backup_origin(std::string const& file) {
+backup_origin read_backup_origin(sql::backup_content const& content) {
     struct records_passed : std::exception {};
-    env::native environment;
-    storage::image_chain<env::native> image(environment, file);
     backup_origin origin;
-    origin.lsn = image.lsn();
+    origin.lsn = content.facts.lsn;
+    auto const visit = [&](std::string_view key, std::string_view value) {
+        if (storage::object_of(key) > schema::group_records_id) throw records_passed();
+        if (storage::object_of(key) < schema::group_records_id) return;
+        if (key == cluster::archive_identity_key()) origin.identity = value;
+        if (key == cluster::backup_time_key()) origin.time = mvcc::load_big_endian<group_time>(value);
+        if (has_kind(key, cluster::group_key_kind::map)) origin.map.emplace(key, value);
+    };
     try {
-        image.read_entries([&](std::string_view key, std::string_view value) {
-            if (storage::object_of(key) > schema::group_records_id) throw records_passed();
-            if (storage::object_of(key) < schema::group_records_id) return;
-            if (key == cluster::archive_identity_key()) origin.identity = value;
-            if (key == cluster::backup_time_key()) origin.time = mvcc::load_big_endian<group_time>(value);
-            if (has_kind(key, cluster::group_key_kind::map)) origin.map.emplace(key, value);
-        });
+        content.read(visit, {});
     } catch (records_passed const&) {
         return origin;
     }
     return origin;
 }
+
+namespace {
 
 /// Applies the owned changes of entries to a store, and makes them durable often enough to bound the memory.
 class owned_writer {
@@ -171,17 +168,17 @@ private:
 
 class group_replay final : public archive_replay {
 public:
-    group_replay(std::string folder, backup_origin backup, std::optional<instant> until,
+    group_replay(std::shared_ptr<group_archive> archive, backup_origin backup, std::optional<instant> until,
                  storage::image_progress const& progress)
-        : folder_(std::move(folder)),
+        : archive_(std::move(archive)),
           backup_(std::move(backup)),
-          point_(choose_restore_point(folder_, backup_, until, progress)) {}
+          point_(choose_restore_point(*archive_, backup_, until, progress)) {}
 
     storage::lsn_type lsn() const override { return lsn_; }
     instant reached() const override { return reached_; }
 
     void apply_to(storage::database_store& store, storage::image_progress const& progress) override {
-        merged_log log(folder_, backup_, point_.last_entries);
+        merged_log log(*archive_, backup_, point_.last_entries);
         owned_writer writer(store, log);
         // The backup has the rows of its staged commits, and later ones are applied from their merges.
         storage::write_batch without_blocks;
@@ -214,22 +211,22 @@ private:
         using mvcc::staging::key_kind;
         std::string const blocks = mvcc::staging::key_of(key_kind::block, *commit.begins_staged);
         std::string const record = mvcc::staging::key_of(key_kind::record, *commit.begins_staged);
-        group_reader reader(group_folder(folder_, commit.group),
-                            [&](archive_position const& position) { return position.lsn <= commit.lsn; });
+        auto const reader =
+            archive_->read(commit.group, [&](archive_position const& position) { return position.lsn <= commit.lsn; });
         for (bool is_merged = false; !is_merged;) {
-            if (!reader.next()) throw changed_archive();
-            std::string_view rest = reader.batch();
-            if (reader.position().lsn <= commit.lsn || rest.empty()) continue;
+            if (!reader->next()) throw changed_archive();
+            std::string_view rest = reader->batch();
+            if (reader->position().lsn <= commit.lsn || rest.empty()) continue;
             batch_change const first = batch_change::take(rest);
             if (first.what != batch_change::kind::erase || !first.key.starts_with(blocks)) continue;
-            auto const merge = storage::write_batch::from_bytes(std::string(reader.batch()));
+            auto const merge = storage::write_batch::from_bytes(std::string(reader->batch()));
             writer.apply(commit.group, merge, outcome_of(commit));
             merge.for_each([](auto, auto) {}, [&](std::string_view key) { is_merged |= key == record; },
                            [](auto, auto) {});
         }
     }
 
-    std::string const folder_;
+    std::shared_ptr<group_archive> const archive_;
     backup_origin const backup_;
     restore_point const point_;
     storage::lsn_type lsn_ = 0;
@@ -238,18 +235,18 @@ private:
 
 }  // namespace
 
-std::unique_ptr<archive_replay> open_replay(std::string const& folder, std::string const& file,
-                                            storage::image_facts const& facts, std::optional<instant> until,
-                                            storage::image_progress const& progress) {
-    if (!is_cluster_archive(folder)) return std::make_unique<replay>(folder, facts, until, progress);
-    backup_origin backup = read_backup_origin(file);
+std::unique_ptr<archive_replay> open_group_replay(std::shared_ptr<group_archive> archive,
+                                                  sql::backup_content const& content, std::optional<instant> until,
+                                                  storage::image_progress const& progress) {
+    backup_origin backup = read_backup_origin(content);
     // Without a time, a backup with a map has only the root group's rows, or has them as of an unknown point.
-    if (backup.identity.empty() || backup.identity != identity_of_archive(folder) ||
+    if (backup.identity.empty() || backup.identity != archive->identity() ||
         (backup.time == 0 && !backup.map.empty())) {
-        throw error(errc::object_not_in_prerequisite_state, "archive \"" + folder + "\" does not continue this backup")
+        throw error(errc::object_not_in_prerequisite_state,
+                    "archive \"" + archive->location() + "\" does not continue this backup")
             .with_hint("Use a backup that was taken on a running node while the cluster archived there.");
     }
-    return std::make_unique<group_replay>(folder, std::move(backup), until, progress);
+    return std::make_unique<group_replay>(std::move(archive), std::move(backup), until, progress);
 }
 
 }  // namespace phantomdb::log_archive

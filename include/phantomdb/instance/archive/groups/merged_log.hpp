@@ -3,7 +3,7 @@
 
 #include <phantomdb/cluster/groups/commit_record.hpp>
 #include <phantomdb/cluster/groups/map.hpp>
-#include <phantomdb/instance/archive/groups/group_reader.hpp>
+#include <phantomdb/instance/archive/groups/group_archive.hpp>
 
 #include <compare>
 #include <cstdint>
@@ -63,7 +63,7 @@ struct archived_entry {
 class merged_log {
 public:
     /// With `last_entries`, it reads only those groups, and only up to those LSNs.
-    merged_log(std::string folder, backup_origin const& backup,
+    merged_log(group_archive& archive, backup_origin const& backup,
                std::optional<std::map<group_id, storage::lsn_type>> last_entries = {});
 
     /// Returns null after the ends of all groups. The entry is valid until the next call.
@@ -85,7 +85,7 @@ public:
 
 private:
     struct group_source {
-        group_reader reader;
+        std::unique_ptr<entry_reader> reader;
         bool has_entry = false;
         std::optional<error> damage{};
         std::map<cluster::commit_id, std::optional<instant>> prepare_marks{};
@@ -103,7 +103,7 @@ private:
     void describe_end(group_source& source);
     void describe_outcome(group_source& source);
 
-    std::string const folder_;
+    group_archive& archive_;
     storage::lsn_type const backup_lsn_;
     group_time const backup_time_;
     std::optional<std::map<group_id, storage::lsn_type>> const last_entries_;

@@ -27,9 +27,9 @@ std::optional<std::uint64_t> staged_commit_of(std::string_view key) {
 
 }  // namespace
 
-merged_log::merged_log(std::string folder, backup_origin const& backup,
+merged_log::merged_log(group_archive& archive, backup_origin const& backup,
                        std::optional<std::map<group_id, storage::lsn_type>> last_entries)
-    : folder_(std::move(folder)),
+    : archive_(archive),
       backup_lsn_(backup.lsn),
       backup_time_(backup.time),
       last_entries_(std::move(last_entries)),
@@ -80,29 +80,28 @@ void merged_log::open(group_id group, group_time from) {
     auto const is_early = [&](archive_position const& position) {
         return goes_by_lsn ? position.lsn <= backup_lsn_ : position.time < from;
     };
-    group_source& source =
-        sources_.emplace(group, group_source{{group_folder(folder_, group), is_early}}).first->second;
-    archive_position before = source.reader.position();
-    while ((source.has_entry = source.reader.next())) {
-        archive_position const& position = source.reader.position();
+    group_source& source = sources_.emplace(group, group_source{archive_.read(group, is_early)}).first->second;
+    archive_position before = source.reader->position();
+    while ((source.has_entry = source.reader->next())) {
+        archive_position const& position = source.reader->position();
         if (!is_early(position) && (goes_by_lsn || position.time != archive_position::unknown_time)) break;
         before = position;
     }
     if (!is_early(before)) {
-        source.damage = archive_begins_late(group, source.reader.folder());
+        source.damage = archive_begins_late(group, source.reader->folder());
         source.has_entry = false;
     }
     if (group == cluster::root_group) {
         root_first_ = before.lsn;
-        root_last_ = last_entries_ ? last_entries_->at(group) : source.reader.last_lsn();
+        root_last_ = last_entries_ ? last_entries_->at(group) : source.reader->last_lsn();
     }
     if (owners_.empty()) backup_mark_ = std::max(backup_mark_, before.mark);
-    queue_.emplace(source.has_entry ? source.reader.position().time_or_zero() : 0, group);
+    queue_.emplace(source.has_entry ? source.reader->position().time_or_zero() : 0, group);
 }
 
 void merged_log::advance(group_id group, group_source& source) {
-    source.has_entry = source.reader.next();
-    queue_.emplace(source.reader.position().time_or_zero(), group);
+    source.has_entry = source.reader->next();
+    queue_.emplace(source.reader->position().time_or_zero(), group);
 }
 
 archived_entry const* merged_log::next() {
@@ -111,7 +110,7 @@ archived_entry const* merged_log::next() {
         group_source& source = sources_.at(group);
         entry_ = {};
         entry_.group = group;
-        entry_.lsn = source.reader.position().lsn;
+        entry_.lsn = source.reader->position().lsn;
         if (last_entries_ && (!source.has_entry || entry_.lsn > last_entries_->at(group))) continue;
         if (source.has_entry) {
             returned_[group] = entry_.lsn;
@@ -139,15 +138,15 @@ log_point merged_log::point_of(group_id group, archive_position const& position)
 }
 
 void merged_log::describe_end(group_source& source) {
-    archive_position behind = source.reader.position();
+    archive_position behind = source.reader->position();
     ++behind.lsn;
     ownership const& latest = ownerships_.at(entry_.group).back();
     std::string const name = "the archive of Raft group " + std::to_string(entry_.group);
     entry_.what = archived_entry::kind::end;
     entry_.damage = source.damage;
-    if (!entry_.damage && !source.reader.is_at_end()) {
+    if (!entry_.damage && !source.reader->is_at_end()) {
         entry_.damage = error(errc::data_corrupted, name + " is damaged at LSN " + std::to_string(behind.lsn))
-                            .with_detail("A file in \"" + source.reader.folder() + "\" is damaged or missing.")
+                            .with_detail("A file in \"" + source.reader->folder() + "\" is damaged or missing.")
                             .with_hint("Use another copy of the file, a later backup, or an earlier time.");
     }
     bool const has_passed_backup = backup_time_ != 0 ? behind.time_or_zero() >= backup_time_
@@ -163,9 +162,9 @@ void merged_log::describe_end(group_source& source) {
 
 void merged_log::describe_entry(group_source& source) {
     using cluster::group_key_kind;
-    entry_.logged_at = entry_.committed_at = point_of(entry_.group, source.reader.position());
-    entry_.mark = source.reader.mark();
-    entry_.batch = storage::write_batch::from_bytes(std::string(source.reader.batch()));
+    entry_.logged_at = entry_.committed_at = point_of(entry_.group, source.reader->position());
+    entry_.mark = source.reader->mark();
+    entry_.batch = storage::write_batch::from_bytes(std::string(source.reader->batch()));
     bool changes_map = false;
     auto const on_key = [&](std::string_view key) {
         changes_map |= has_kind(key, group_key_kind::map);
@@ -191,7 +190,7 @@ void merged_log::describe_entry(group_source& source) {
         entry_.what = archived_entry::kind::staging;
     if (entry_.what != archived_entry::kind::commit || !changes_map || entry_.group != cluster::root_group) return;
     map_ = std::make_unique<cluster::group_map const>(map_->changed_by(entry_.batch));
-    follow_owners(entry_.committed_at, source.reader.position().mark);
+    follow_owners(entry_.committed_at, source.reader->position().mark);
 }
 
 void merged_log::describe_outcome(group_source& source) {

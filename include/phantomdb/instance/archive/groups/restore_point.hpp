@@ -24,7 +24,7 @@ struct restore_point {
 ///
 /// Throws `invalid_parameter_value` for a time that cannot be reached, `object_not_in_prerequisite_state` if the archive
 /// does not continue the backup, `data_corrupted` and `io_error`. The errors name the group.
-restore_point choose_restore_point(std::string const& folder, backup_origin const& backup, std::optional<instant> until,
+restore_point choose_restore_point(group_archive& archive, backup_origin const& backup, std::optional<instant> until,
                                    storage::image_progress const& progress);
 
 }  // namespace phantomdb::log_archive

@@ -15,8 +15,8 @@ namespace {
 
 class archive_survey {
 public:
-    archive_survey(std::string const& folder, backup_origin const& backup, std::optional<instant> until)
-        : log_(folder, backup), until_(until) {}
+    archive_survey(group_archive& archive, backup_origin const& backup, std::optional<instant> until)
+        : log_(archive, backup), until_(until) {}
 
     restore_point run(storage::image_progress const& progress) {
         if (until_ && *until_ < log_.backup_mark()) {
@@ -174,9 +174,9 @@ private:
 
 }  // namespace
 
-restore_point choose_restore_point(std::string const& folder, backup_origin const& backup, std::optional<instant> until,
+restore_point choose_restore_point(group_archive& archive, backup_origin const& backup, std::optional<instant> until,
                                    storage::image_progress const& progress) {
-    return archive_survey(folder, backup, until).run(progress);
+    return archive_survey(archive, backup, until).run(progress);
 }
 
 }  // namespace phantomdb::log_archive

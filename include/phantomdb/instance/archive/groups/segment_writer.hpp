@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/instance/archive/files.hpp>
-#include <phantomdb/instance/archive/groups/format.hpp>
+#include <phantomdb/instance/archive/groups/group_archive.hpp>
 
 #include <optional>
 #include <string>
@@ -11,8 +11,7 @@
 
 namespace phantomdb::log_archive {
 
-/// One thread uses it. After it has thrown, a new one must start from the end of the archive.
-class segment_writer {
+class segment_writer final : public entry_writer {
 public:
     segment_writer(std::string folder_of_group, std::uint64_t node, archive_position start)
         : folder_(std::move(folder_of_group)), node_(node), position_(start) {
@@ -20,10 +19,9 @@ public:
         env::create_own_directory(environment_, env::join(folder_, "positions"));
     }
 
-    /// Returns the position of the last entry that was added.
-    archive_position const& position() const { return position_; }
+    archive_position const& position() const override { return position_; }
 
-    void add(std::string_view batch) {
+    void add(std::string_view batch) override {
         constexpr std::size_t buffer_bytes = std::size_t{1} << 20;
         if (!file_ || size_ + pending_.size() >= segment_bytes) begin_segment();
         position_.advance(batch);
@@ -35,7 +33,7 @@ public:
     }
 
     /// Makes the entries durable, and then tells the other nodes.
-    void sync() {
+    void sync() override {
         if (is_synced_) return;
         write_pending();
         file_->sync();
