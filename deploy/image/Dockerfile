@@ -12,13 +12,14 @@ COPY --from=build /dist/ /
 
 FROM ${BASE}
 # The user comes first, to have a number that volumes can be given to.
-# The Helm chart's jobs need psql and pg_dumpall for backups, curl and jq for upgrades.
+# The Helm chart's jobs need psql and pg_dumpall for backups, curl and jq for upgrades. Buckets and OAuth need the rest.
 RUN --mount=type=bind,from=packages,target=/packages \
     groupadd --system --gid 999 phantomdb \
     && useradd --system --uid 999 --gid 999 --home-dir /var/lib/phantomdb --shell /usr/sbin/nologin phantomdb \
     && install -d -o 999 -g 999 -m 700 /var/lib/phantomdb \
     && apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /packages/phantomdb_*.deb postgresql-client curl jq \
+        ca-certificates libjose0 \
     && apt-get clean \
     && rm -rf /var/lib/apt/lists/*
 

@@ -15,6 +15,9 @@ storage:
 passwordSecret: ""  # key: password
 tlsSecret: ""  # keys: ca.crt, tls.crt, tls.key
 
+# A Secret of your own with the master key, under the name key. New volumes are then encrypted.
+encryptionSecret: ""
+
 # As in phantomdb.conf, for instance max_connections: 200.
 settings: {}
 
@@ -22,7 +25,9 @@ settings: {}
 drainSeconds: 5
 
 backup:
-  claim: ""  # a PersistentVolumeClaim of your own; without one there are no backups
+  bucket: ""  # s3://bucket/prefix, for continuous backup
+  credentialsSecret: ""  # for the bucket; its keys become variables, such as AWS_ACCESS_KEY_ID
+  claim: ""  # a PersistentVolumeClaim of your own, for SQL dumps
   schedule: "0 3 * * *"
   keep: 7
   restore: ""  # a file on that claim, which `helm install` loads into the new cluster

@@ -56,6 +56,14 @@ spec:
             - --cluster-tls-key=/etc/phantomdb/tls/tls.key
             - --set=phantomdb.require_tls=remote
             - --set=phantomdb.on_follower=forward
+            {{- with .Values.backup.bucket }}
+            - {{ printf "--archive=%s" . | quote }}
+            {{- else }}
+            - --no-archive
+            {{- end }}
+            {{- if .Values.encryptionSecret }}
+            - --key-file=/etc/phantomdb/key/key
+            {{- end }}
             {{- range $setting, $value := .Values.settings }}
             {{- /* toJson writes a million as 1000000, where print has 1e+06. */}}
             - {{ printf "--set=%s=%s" $setting (kindIs "string" $value | ternary $value (toJson $value)) | quote }}
@@ -68,6 +76,10 @@ spec:
             # For kubectl exec.
             - {name: PGHOST, value: 127.0.0.1}
             {{- include "phantomdb.login" . | nindent 12 }}
+          {{- with .Values.backup.credentialsSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           ports:
             - {name: sql, containerPort: 5432}
             - {name: cluster, containerPort: 7000}
@@ -87,7 +99,14 @@ spec:
             - {name: scripts, mountPath: /etc/phantomdb/scripts}
             - {name: password, mountPath: /etc/phantomdb/password}
             - {name: tls, mountPath: /etc/phantomdb/tls}
+            {{- if .Values.encryptionSecret }}
+            - {name: key, mountPath: /etc/phantomdb/key}
+            {{- end }}
       volumes:
+        {{- with .Values.encryptionSecret }}
+        - name: key
+          secret: {secretName: {{ quote . }}, defaultMode: 288}
+        {{- end }}
         - name: scripts
           configMap: {name: {{ $name }}-scripts}
         - name: password
