@@ -7,6 +7,7 @@
 #     backup.phantom.zst       a backup (check_backup) and cluster.tar.zst the nodes of a cluster (check_cluster) with what backup.expected says
 #     cluster.expected         the tables of the cluster, if they are not those of backup.expected
 #     recovery.tar.zst         a full backup, an increment and an archive (check_recovery) with what directories.expected says
+#     encrypted.tar.zst        an encrypted directory, backup and repository, with their keys (check_encrypted)
 file(GLOB releases CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
 add_custom_target(promises)
 
@@ -72,6 +73,11 @@ foreach(release IN LISTS releases)
         add_test(NAME promises.${release}.recovery
                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_recovery $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
                          ${stored}/recovery.tar.zst ${stored}/directories.expected)
+    endif()
+    if(EXISTS "${stored}/encrypted.tar.zst")
+        add_test(NAME promises.${release}.encrypted
+                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_encrypted $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
+                         ${stored}/encrypted.tar.zst)
     endif()
     if(EXISTS "${stored}/cluster.tar.zst")
         set(expected "${stored}/cluster.expected")
