@@ -155,6 +155,7 @@ class Buckets(Scene):
             ("s3://bucket/../x" + endpoint, "invalid prefix"),
             (self.bucket.url + "&secret=1", "invalid parameter"),
             ("azure://bucket", "not supported"),
+            (f"file:{self.folder}", "must begin with"),
             (f"file://{self.folder}/missing", "does not exist"),
         ):
             self.phantomd("--data", self.folder / "data", "--archive", url, fails=message)

@@ -37,6 +37,8 @@ class Encryption(Scene):
         server, _ = self.loaded(*self.key)
         (backups := self.folder / "backups").mkdir()
         self.sql(server, f"select phantomdb_backup('{backups}/full'); delete from t_btree where id < 99; select phantomdb_backup('{backups}/more', 'full')")
+        self.sql(server, f"select phantom.set_recovery_key('{self.new_key('spare')[1]}')")
+        self.refused(server, f"select phantomdb_backup('{backups}/mixed', 'full')", "55000")
         digest = self.sql(server, DIGEST)
         with Client(server) as client:
             client("set phantomdb.operator_memory = 64; begin; update t_btree set body = body; update large set body = body")
@@ -61,12 +63,14 @@ class Encryption(Scene):
         server.kill()
         before = contents(self.data)
         (self.folder / "short").write_text("abcd\n")
+        (self.folder / "comment").write_text("# production\ncorrect horse\n")
         for options, message in (
             ((), "28P01.*no key was given"),
             (self.new_key("other"), "28P01.*wrong key"),
             (("--passphrase-file", self.key[1]), "28P01.*wrong key"),
             (("--key-file", self.folder / "short"), "F0000.*valid key"),
             (("--key-file", ""), "F0000"),
+            (("--passphrase-file", self.folder / "comment"), "F0000.*comments"),
             (("--key-command", "false"), "F0000.*command failed"),
             ((*self.key, "--archive", self.folder / "plain"), "plain folder"),
         ):

@@ -157,7 +157,8 @@ int encrypt_copy(std::string const& source, std::filesystem::path const& data, m
         auto const facts = sql::encrypt_directory(source, data, *key, progress.reporter());
         progress.clear();
         tell_done("encrypted and verified", facts);
-        std::cerr << "of your own files, only configuration, certificates and dictionaries were copied\n";
+        std::cerr << "copy your own files and folders yourself, except tsearch_data and *.conf, *.pem, *.crt, *.crl "
+                     "and *.key\n";
         std::cerr
             << "the new directory has no archive yet; erase the old one and its backups once you no longer need them\n";
         return 0;

@@ -86,6 +86,8 @@ std::shared_ptr<key_source const> file_source(std::string path, bool has_passphr
         } catch (error const& failure) {
             throw error(errc::config_file_error, "could not read the master key: " + failure.message);
         }
+        if (view_of(text).substr(view_of(text).starts_with("\xEF\xBB\xBF") ? 3 : 0).starts_with('#'))
+            throw error(errc::config_file_error, "file \"" + path + "\" begins with #, and comments are not supported");
         if (text.size() == most_source_bytes)
             throw error(errc::config_file_error, "file \"" + path + "\" is too large to hold keys");
         return text;

@@ -11,6 +11,34 @@
 
 namespace phantomdb::sql {
 
+namespace {
+
+/// Returns the labels of an envelope's slots (crypto/master_keys.hpp), which identify the keys that open it.
+std::string labels_in(std::string_view envelope) {
+    constexpr std::size_t head_bytes = 12, checksum_bytes = 4;
+    std::string labels;
+    std::string_view rest = envelope.substr(std::min(head_bytes, envelope.size())), label, content;
+    while (rest.size() > checksum_bytes && codec::take_bytes(rest, label) && codec::take_bytes(rest, content))
+        labels += label;
+    return labels;
+}
+
+/// Every key that opens an incremental backup must open its base too.
+void require_same_keys(env::key_ring& ring, std::string const& base) {
+    std::string current;
+    ring.new_file_key(&current);
+    std::string stored(current.size(), '\0');
+    stored.resize(env::native()
+                      .open(base, env::open_mode::read)
+                      .read_at(storage::sealed_file_head.size() + sizeof(std::uint32_t), stored));
+    if (labels_in(stored) == labels_in(current)) return;
+    throw error(errc::object_not_in_prerequisite_state,
+                "backup \"" + base + "\" was not taken with this directory's current keys")
+        .with_hint("Take a full backup.");
+}
+
+}  // namespace
+
 void list_backup(mvcc::local_shard& shard, std::string const& file, std::string const& kind,
                  storage::image_facts const& facts, std::int64_t finished_us) {
     std::string line = "{\"file\":";
@@ -50,6 +78,7 @@ backup_facts write_backup(mvcc::local_shard& shard, std::string const& file, ste
     auto& environment = shard.environment();
     refuse_existing(environment, file);
     auto const ring = env::keys_of(shard.directory());
+    if (ring && !since.empty()) require_same_keys(*ring, since);
     storage::image_facts written;
     {
         storage::database_snapshot const content = backup_snapshot(shard);

@@ -20,6 +20,9 @@ repository_address address_of(std::string const& directory, net::tls_policy cons
 
 void choose_archive(std::string const& directory, std::string const& location, net::tls_policy const& policy,
                     bool becomes_node) {
+    bool const has_scheme = location.starts_with("file:/") || location.starts_with("s3:");
+    if (has_scheme && !log_archive::is_url(location))
+        throw error(errc::invalid_parameter_value, "the URL of an archive must begin with s3:// or file://");
     log_archive::refuse_plain_archive(directory, location);
     env::native environment;
     bool const is_node = becomes_node || cluster::is_node(environment, directory);
@@ -61,7 +64,8 @@ std::unique_ptr<log_archive::archive_replay> open_replay(repository_address cons
     if (!is_url(address.url)) {
         if (address.key)
             throw error(errc::object_not_in_prerequisite_state,
-                        "a key was given, but archive \"" + address.url + "\" is not encrypted");
+                        "a key was given, but archive \"" + address.url + "\" is named as a plain folder")
+                .with_hint("Name an encrypted archive by its file:// URL.");
         if (is_cluster_archive(address.url))
             return open_group_replay(open_folder_archive(address.url), backup, until, progress);
         return std::make_unique<replay>(address.url, records_in_folder(address.url), backup.facts, until, progress);

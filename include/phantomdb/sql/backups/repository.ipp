@@ -31,7 +31,9 @@ error repository::damaged(std::string const& name) const {
 
 error repository::has_other_owner() const {
     return error(errc::object_not_in_prerequisite_state, "archive \"" + url() + "\" belongs to another database")
-        .with_hint("Name an unused prefix. A restored or copied database needs an archive of its own.");
+        .with_hint(
+            "Name an unused prefix. A restored or copied database needs an archive of its own, as does one that has "
+            "run with --no-archive.");
 }
 
 std::optional<repository_owner> const& repository::owner() {

@@ -39,6 +39,9 @@ nullable_datum call_security_function(session_core& session, function_id which,
                 session.note(severity::warning, errc::warning,
                              "the recovery key was removed; call phantom.set_recovery_key again");
     }
+    if (session.shared.replica)
+        session.note(severity::notice, sqlstate{"00000"},
+                     "only this node's keys have changed; repeat the call on each node");
     if (session.shared.backup_service) archive().rewrap_key();
     return datum{std::string_view()};
 }

@@ -185,7 +185,7 @@ public:
         without_blocks.erase_span(storage::object_prefix(mvcc::staged_commits_id),
                                   storage::object_end(mvcc::staged_commits_id));
         writer.apply(cluster::root_group, without_blocks);
-        reached_ = log.backup_mark();
+        reached_ = merged_log(*archive_, backup_).backup_mark();  // `log` skips the groups without later entries.
         while (archived_entry const* const entry = log.next()) {
             log.report(progress);
             if (entry->what != archived_entry::kind::commit || entry->committed_at >= point_.end) continue;
