@@ -70,12 +70,13 @@ class Encryption(Scene):
             (("--passphrase-file", self.key[1]), "28P01.*wrong key"),
             (("--key-file", self.folder / "short"), "F0000.*valid key"),
             (("--key-file", ""), "F0000"),
-            (("--passphrase-file", self.folder / "comment"), "F0000.*comments"),
             (("--key-command", "false"), "F0000.*command failed"),
             ((*self.key, "--archive", self.folder / "plain"), "plain folder"),
         ):
             self.phantomd("--data", self.data, "--listen", "127.0.0.1:0", *options, fails=message)
             self.assertTrue(contents(self.data) == before, options)
+        commented = "--passphrase-file", self.folder / "comment"
+        self.phantomd("--data", self.folder / "new", "--listen", "127.0.0.1:0", *commented, fails="F0000.*comments")
         (self.data / "phantomdb.keys").write_text("damaged")
         self.assertEqual(self.shell(self.data, DIGEST, *self.key), digest)
         for name in "phantomdb.keys", "phantomdb.keys.copy":
