@@ -92,15 +92,14 @@ if(PHANTOMDB_SEARCH)
     target_link_libraries(phantomdb_search INTERFACE phantomdb Stemmer::Stemmer)
 endif()
 
-# Encryption at rest (docs/operations/encryption.md). Its unit is in the engine's archive, so only programs that use it need OpenSSL.
+# Encryption at rest (docs/operations/encryption.md). The SQL library holds the same objects.
 if(PHANTOMDB_CRYPTO OR PHANTOMDB_SQL)
     add_library(phantomdb_crypto_objects OBJECT ${crypto_sources})
     set_target_properties(phantomdb_crypto_objects PROPERTIES POSITION_INDEPENDENT_CODE ON)
     target_compile_features(phantomdb_crypto_objects PRIVATE cxx_std_20)
     target_include_directories(phantomdb_crypto_objects PRIVATE include)
     target_link_libraries(phantomdb_crypto_objects PRIVATE OpenSSL::Crypto Boost::headers phantomdb_strict)
-    target_sources(phantomdb_engine PRIVATE $<TARGET_OBJECTS:phantomdb_crypto_objects>)
-    add_library(phantomdb_crypto INTERFACE)
+    add_library(phantomdb_crypto STATIC $<TARGET_OBJECTS:phantomdb_crypto_objects>)
     add_library(phantomdb::crypto ALIAS phantomdb_crypto)
     set_target_properties(phantomdb_crypto PROPERTIES EXPORT_NAME crypto)
     target_link_libraries(phantomdb_crypto INTERFACE phantomdb OpenSSL::Crypto)
@@ -118,8 +117,9 @@ endif()
 
 # SQL and the server: the templates that only they need are instantiated here.
 if(PHANTOMDB_SQL)
-    add_library(phantomdb_sql STATIC ${sql_sources})
+    add_library(phantomdb_sql STATIC ${sql_sources} $<TARGET_OBJECTS:phantomdb_crypto_objects>)
     add_library(phantomdb::sql ALIAS phantomdb_sql)
+    add_dependencies(phantomdb_sql phantomdb_crypto)  # A build of only the SQL targets can then be installed.
     set_target_properties(phantomdb_sql PROPERTIES EXPORT_NAME sql POSITION_INDEPENDENT_CODE ON DISABLE_PRECOMPILE_HEADERS ON)
     target_link_libraries(phantomdb_sql PUBLIC phantomdb ${sql_dependencies} ${CMAKE_DL_LIBS} PRIVATE $<BUILD_INTERFACE:phantomdb_strict>)
     include(embed_console)
@@ -197,8 +197,7 @@ if(PHANTOMDB_TESTS)
     if(TARGET phantomd)  # tortures what the tests torture, for as long as one likes; not installed
         file(GLOB torture_sources CONFIGURE_DEPENDS tests/torture/program/*.cpp)
         add_executable(torture ${torture_sources})
-        target_link_libraries(torture PRIVATE failing_new test_paths phantomdb phantomdb_strict CLI11::CLI11 PkgConfig::phantomdb_libpq
-                              OpenSSL::Crypto)
+        target_link_libraries(torture PRIVATE failing_new test_paths phantomdb_crypto phantomdb_strict CLI11::CLI11 PkgConfig::phantomdb_libpq)
         target_include_directories(torture PRIVATE tests)
         add_dependencies(torture phantomd)
         add_executable(compare tests/compare/program/main.cpp)  # the statements of the tests beside PostgreSQL, as many as one likes; not installed

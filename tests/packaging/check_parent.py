@@ -82,7 +82,7 @@ def parent(folders: Folders) -> None:
     step("linking SQL brings its library, and no tool")
     lists.write_text(plain.replace("phantomdb::phantomdb", "phantomdb::sql"))
     run(*configure)
-    assert {name.split("/")[0] for name in compiled(build)} == {"app", "engine", "sql"}
+    assert {name.split("/")[0] for name in compiled(build)} == {"app", "crypto", "engine", "sql"}
 
     step("a library that only SQL needs is missed only by those who ask for SQL")
     lists.write_text(plain)
