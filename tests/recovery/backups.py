@@ -126,6 +126,7 @@ class Backups(unittest.TestCase):
     def test_times_out_of_reach_are_refused(self):
         stop(self.server)
         for moment, words in [("2001-01-01 00:00Z", "earlier backup"), ("2999-01-01 00:00 Europe/Oslo", "archive ends at"),
+                              ("now", "with its zone"), ("today UTC", "with its zone"),
                               ("2026-01-01 12:00", "with its zone"), ("infinity", "with its zone"), ("soon", "invalid"), ("", "empty")]:
             self.refused(words, "0", "--archive", "archive", "--until", moment)
 

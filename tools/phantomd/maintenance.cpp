@@ -107,6 +107,7 @@ recovery_target target_of(std::string const& archive, std::string const& until) 
     std::int64_t const at = parse_timestamptz(until, -1, formats);
     // A guessed zone would restore another hour without a word.
     formats.zone = find_fixed_time_zone("UTC+1");
+    formats.now = 2 * 86'400'000'000;  // Relative times, such as "now", then differ too.
     if (at != parse_timestamptz(until, -1, formats) || at < unix_epoch_microseconds ||
         at > INT64_MAX + unix_epoch_microseconds) {
         throw error(errc::invalid_parameter_value, "--until needs a time with its zone")
