@@ -85,7 +85,7 @@ void await_archived_log(mvcc::local_shard& shard, log_objects& log, log_archive:
                         function_ref<void()> step) {
     std::set<group_id> groups{cluster::root_group};
     cluster::group_map const map(origin.map);
-    for (cluster::group_shard const& shard : map.shards()) groups.insert(shard.group);
+    for (cluster::group_shard const& placed : map.shards()) groups.insert(placed.group);
     auto const deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
     for (group_id const group : groups) {
         for (;; std::this_thread::sleep_for(std::chrono::milliseconds(100))) {
