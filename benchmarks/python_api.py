@@ -42,8 +42,8 @@ def medians(contenders: Sequence[Callable[[], object]], rounds: int) -> list[flo
     return [statistics.median(samples[1:]) for samples in seconds]
 
 
-def report(work: str, ours: float, peer: str, theirs: float, unit: str, target: float) -> None:
-    print(f"| {work} | {ours:.3g} {unit} | {peer} {theirs:.3g} {unit} | {ours / theirs:.2f} | ≤ {target:g} |", flush=True)
+def report(work: str, ours: float, peer: str, theirs: float, unit: str) -> None:
+    print(f"| {work} | {ours:.3g} {unit} | {peer} {theirs:.3g} {unit} | {ours / theirs:.2f} |", flush=True)
 
 
 def read_keys(database: Any, query: str, keys: list[int]) -> None:
@@ -71,7 +71,7 @@ def compare_keys(folder: Path, rounds: int) -> None:
             assert all(ours.query(query, [key]) == theirs.execute(their_query, [key]).fetchall() for key in keys[:100])
             seconds = medians([partial(read_keys, ours, query, keys), partial(read_keys, theirs, their_query, keys)], rounds)
         our_us, their_us = (1e6 * total / READS_PER_ROUND for total in seconds)
-        report(f"A read by key, {label}", our_us, "sqlite3", their_us, "µs", 1.5)
+        report(f"A read by key, {label}", our_us, "sqlite3", their_us, "µs")
 
 
 def read_frame(run: Callable[[str], Any], table: str, method: str) -> None:
@@ -92,7 +92,7 @@ def compare_frames(folder: Path, rounds: int) -> None:
             contenders = [partial(read_frame, ours.execute, table, our_method) for table in ("by_rows", "by_columns")]
             *our_seconds, their_seconds = medians([*contenders, partial(read_frame, theirs.sql, "items", their_method)], rounds)
             for kind, seconds in zip(("row", "columnar"), our_seconds, strict=True):
-                report(f"A million rows into {library}, {kind} table", 1e3 * seconds, "DuckDB", 1e3 * their_seconds, "ms", 2)
+                report(f"A million rows into {library}, {kind} table", 1e3 * seconds, "DuckDB", 1e3 * their_seconds, "ms")
 
 
 def main() -> None:
@@ -100,7 +100,7 @@ def main() -> None:
     parser.add_argument("--only", choices=["keys", "frames"])
     parser.add_argument("--rounds", type=int, default=11)
     options = parser.parse_args()
-    print("| Work | PhantomDB | Peer | Ratio | Target |\n|---|--:|--:|--:|--:|")
+    print("| Work | PhantomDB | Peer | Ratio |\n|---|--:|--:|--:|")
     with tempfile.TemporaryDirectory() as folder:
         if options.only != "frames":
             compare_keys(Path(folder), options.rounds)

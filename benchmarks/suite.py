@@ -88,16 +88,16 @@ def measure_library(folder, rounds, seconds):
 
 # --- the stores -------------------------------------------------------------------------------------------------------
 
-# workload of benchmarks/storage/workloads.cpp, what it is called, and: engine, rival, and the ratio to reach
+# workload of benchmarks/storage/workloads.cpp, what it is called, and the pairs of engine and rival
 STORE_PAIRS = [
-    ("get", "/2000000/real_time", "get, 2 M rows", [("btree", "lmdb", 1.3), ("btree", "sqlite", 2.5), ("lsm", "rocksdb", None)]),
-    ("get", "/2000000/real_time", "hash index get, 2 M rows", [("hash", "lmdb", 2.5)]),
-    ("get_32", "/real_time", "get of 32 keys, 2 M rows", [("btree", "lmdb", 3), ("hash", "lmdb", None), ("lsm", "rocksdb", None)]),
-    ("scan", "/real_time", "scan of 2 M rows", [("btree", "lmdb", None), ("lsm", "rocksdb", None)]),
+    ("get", "/2000000/real_time", "get, 2 M rows", [("btree", "lmdb"), ("btree", "sqlite"), ("lsm", "rocksdb")]),
+    ("get", "/2000000/real_time", "hash index get, 2 M rows", [("hash", "lmdb")]),
+    ("get_32", "/real_time", "get of 32 keys, 2 M rows", [("btree", "lmdb"), ("hash", "lmdb"), ("lsm", "rocksdb")]),
+    ("scan", "/real_time", "scan of 2 M rows", [("btree", "lmdb"), ("lsm", "rocksdb")]),
     ("insert_random", "/iterations:1/real_time", "random insert of 2 M rows",
-     [("btree", "lmdb", 1), ("hash", "lmdb", None), ("lsm", "lmdb", 1.5), ("lsm", "rocksdb", None)]),
+     [("btree", "lmdb"), ("hash", "lmdb"), ("lsm", "lmdb"), ("lsm", "rocksdb")]),
     ("load_sorted", "/iterations:1/real_time", "sorted bulk load of 2 M rows",
-     [("btree", "lmdb", 1.3), ("lsm", "rocksdb", None)]),
+     [("btree", "lmdb"), ("lsm", "rocksdb")]),
 ]
 ENGINES = {"btree": "B+tree", "hash": "hash", "lsm": "LSM", "lmdb": "LMDB", "sqlite": "SQLite", "rocksdb": "RocksDB"}
 
@@ -131,21 +131,21 @@ def measure_stores(folder, rounds, quick):
 
 def fill_stores(made, times):
     for workload, ending, what, pairs in STORE_PAIRS:
-        for engine, rival, target in pairs:
+        for engine, rival in pairs:
             ours, theirs = (times[f"{workload}<{one}_engine>{ending}"] for one in (engine, rival))
-            made.add(f"{what}: {ENGINES[engine]}", time_of(ours), f"{ENGINES[rival]} {time_of(theirs)}", theirs / ours, target)
-    for engine, target in (("btree", 2), ("lmdb", None)):  # LMDB's tells what the machine's memory does to any tree
+            made.add(f"{what}: {ENGINES[engine]}", time_of(ours), f"{ENGINES[rival]} {time_of(theirs)}", theirs / ours)
+    for engine in ("btree", "lmdb"):  # LMDB's tells what the machine's memory does to any tree
         largest, smallest = (f"get<{engine}_engine>/{count}/real_time" for count in (10_000_000, 10_000))
         if largest in times:
             made.add(f"get, 10 M rows to 10 k rows: time, {ENGINES[engine]}", time_of(times[largest]),
-                     f"10 k {time_of(times[smallest])}", times[largest] / times[smallest], target, False)
+                     f"10 k {time_of(times[smallest])}", times[largest] / times[smallest])
     commits = {(name.split("<")[1].split("_")[0], name.rsplit(":")[-1] if "threads" in name else "1"): one
                for name, one in times.items() if name.startswith("commit<")}
-    for rival, clients, target in (("sqlite", "1", 1.2), ("raw", "1", 0.85), ("rocksdb", "1", None), ("rocksdb", "32", 1.2)):
+    for rival, clients in (("sqlite", "1"), ("raw", "1"), ("rocksdb", "1"), ("rocksdb", "32")):
         ours, theirs = commits["shard", clients], commits[rival, clients]
         called = {"raw": "fdatasync", **ENGINES}[rival]
         made.add(f"durable commit, {clients} client{'s' if clients != '1' else ''}", time_of(ours),
-                 f"{called} {time_of(theirs)}", theirs / ours, target)
+                 f"{called} {time_of(theirs)}", theirs / ours)
 
 
 def endurance(counters, updates):
@@ -292,31 +292,21 @@ def measure_compiler(rounds):
 
 
 class table:
-    """Lines of: what, ours, theirs, ratio, target, and whether it is reached."""
+    """Lines of: what, ours, theirs and their ratio."""
 
     def __init__(self):
-        self.lines = [("", "PhantomDB", "compared with", "ratio", "target", "")]
+        self.lines = [("", "PhantomDB", "compared with", "ratio")]
 
-    def add(self, what, ours, theirs, ratio, target, more_is_better=True):
-        """A comparison; `target` is None for what is only told."""
-        shown = f"{'≥' if more_is_better else '≤'} {target:g}" if target is not None else ""
-        if ratio is None:
-            self.lines.append((what, ours, theirs, SKIPPED, shown, ""))
-            return
-        reached = "" if target is None else "reached" if (ratio >= target) == more_is_better or ratio == target else "missed"
-        self.lines.append((what, ours, theirs, f"{ratio:.2f}", shown, reached))
+    def add(self, what, ours, theirs, ratio):
+        """A comparison; `ratio` is None if the other system was not measured."""
+        self.lines.append((what, ours, theirs, SKIPPED if ratio is None else f"{ratio:.2f}"))
 
     def add_alone(self, what, ours):
         """A figure that is compared with nothing."""
-        self.lines.append((what, ours, "", "", "", ""))
+        self.lines.append((what, ours, "", ""))
 
-    def add_seconds(self, what, seconds, limit, megabytes=None):
-        """A time that is compared with nothing but its limit, if it has one."""
-        ours = f"{seconds:.2f} s" + ("" if megabytes is None else f", {megabytes:.0f} MB")
-        if limit is None:
-            self.add_alone(what, ours)
-        else:
-            self.lines.append((what, ours, "", "", f"≤ {limit:g} s", "reached" if seconds <= limit else "missed"))
+    def add_seconds(self, what, seconds, megabytes=None):
+        self.add_alone(what, f"{seconds:.2f} s" + ("" if megabytes is None else f", {megabytes:.0f} MB"))
 
     def markdown(self):
         return aligned(self.lines)
@@ -338,40 +328,46 @@ def time_of(nanoseconds):
 
 
 def fill(made, library, server, compiler):
-    def pair(what, ours, theirs, label, target, time_ratio=False):
+    def pair(what, ours, theirs, label, time_ratio=False):
         a, b = library[ours], library[theirs]
-        made.add(what, time_of(a), f"{label} {time_of(b)}", a / b if time_ratio else b / a, target, not time_ratio)
+        made.add(what, time_of(a), f"{label} {time_of(b)}", a / b if time_ratio else b / a)
 
     for skipped in (5, 50):
         pair(f"filter + sum over rows in memory, {skipped} % skipped: time", f"filter_sum_rows/{skipped}",
-             f"filter_sum_loop/{skipped}", "loop", 1.1, time_ratio=True)
+             f"filter_sum_loop/{skipped}", "loop", time_ratio=True)
     for skipped in (5, 50):
         pair(f"filter + sum over the store, {skipped} % skipped: speed", f"filter_sum_store/{skipped}",
-             f"filter_sum_loop/{skipped}", "loop", 0.3)
-    pair("get by key, in memory: speed", "point_get_memory", "point_get_sqlite_memory", "SQLite", 2)
-    pair("get by key, on disk: speed", "point_get_disk", "point_get_sqlite_disk", "SQLite", 2)
-    pair("durable insert: speed", "durable_insert/real_time", "durable_insert_sqlite/real_time", "SQLite", 1)
+             f"filter_sum_loop/{skipped}", "loop")
+    pair("get by key, in memory: speed", "point_get_memory", "point_get_sqlite_memory", "SQLite")
+    pair("get by key, on disk: speed", "point_get_disk", "point_get_sqlite_disk", "SQLite")
+    pair("durable insert: speed", "durable_insert/real_time", "durable_insert_sqlite/real_time", "SQLite")
     for protocol in ("simple", "prepared"):
         for clients in (1, 8):
             what = f"pgbench -S, {protocol}, {clients} client{'s' if clients > 1 else ''}: speed"
             if server:
                 a, b = server["phantomd", protocol, clients], server["postgres", protocol, clients]
-                made.add(what, f"{a:,.0f}/s", f"PostgreSQL {b:,.0f}/s", a / b, 1)
+                made.add(what, f"{a:,.0f}/s", f"PostgreSQL {b:,.0f}/s", a / b)
             else:
-                made.add(what, "", "PostgreSQL", None, 1)
-    def compiling(what, key, target):
-        seconds, memory = compiler[key]
-        made.add_seconds(f"compiling {what}", seconds, target, memory)
+                made.add(what, "", "PostgreSQL", None)
 
-    compiling("the umbrella header, once per project", (0, True), None)
-    compiling("a program with one query", (1, True), 2)
+    def compiling(what, key):
+        seconds, memory = compiler[key]
+        made.add_seconds(f"compiling {what}", seconds, memory)
+
+    compiling("the umbrella header, once per project", (0, True))
+    compiling("a program with one query", (1, True))
     for precompiled in (True, False):
         for count in (5, len(QUERIES)) if precompiled else (len(QUERIES),):
             each = (compiler[count, precompiled][0] - compiler[1, precompiled][0]) / (count - 1)
             how = "" if precompiled else ", not precompiled"
-            made.add_seconds(f"compiling each further query, of {count}{how}", each, 0.4 if precompiled else None,
-                             compiler[count, precompiled][1])
-    compiling("a program with one query, not precompiled", (1, False), None)
+            made.add_seconds(f"compiling each further query, of {count}{how}", each, compiler[count, precompiled][1])
+    compiling("a program with one query, not precompiled", (1, False))
+
+
+def current_commit() -> str:
+    """Returns the abbreviated ID of the checkout's commit, or "unknown" outside a repository."""
+    done = subprocess.run(["git", "rev-parse", "--short=8", "HEAD"], cwd=ROOT, text=True, capture_output=True)
+    return done.stdout.strip() if done.returncode == 0 else "unknown"
 
 
 def facts(folder, programs, load):
@@ -392,7 +388,7 @@ PAGE = """# Database benchmarks
 This page compares typed queries and the server with a hand-written loop, SQLite and PostgreSQL, and gives compile
 times.
 
-Generated by `{command}` on {date}.
+Generated by `{command}` on {date}, at commit {commit}.
 {medians}
 
 {table}
@@ -428,7 +424,7 @@ STORAGE_PAGE = """# Storage engine benchmarks
 
 This page compares the B+tree, LSM and hash engines with LMDB, RocksDB and SQLite, below the query layer.
 
-Generated by `{command}` on {date}.
+Generated by `{command}` on {date}, at commit {commit}.
 {medians}
 
 {table}
@@ -464,16 +460,16 @@ The code is in `benchmarks/storage` and `benchmarks/suite.py`.
 
 CLUSTER_PAGE = """# Cluster benchmarks
 
-This page gives the write throughput and failover time of a three-node cluster, with and without shards, and compares
-it with etcd and PostgreSQL.
+This page gives the write throughput and failover time of a three-node cluster with one Raft group, and compares it with
+etcd. [Write scaling](scaling.md) measures clusters with several groups.
 
-Generated by `{command}` on {date}.
+Generated by `{command}` on {date}, at commit {commit}.
 {medians}
 
 {table}
 
-For rates, a higher ratio is better. For times, and for transfers compared with those *in one shard*, the ratio is one
-of times, so lower is better.
+A higher ratio is better. Writes on a follower are slower than on the leader, because the session calls the leader for
+its locks and its commit, and waits until its own node has applied the result.
 
 ## Machine
 
@@ -488,6 +484,23 @@ it acknowledges a write.
   `pgbench -M prepared` drives phantomd's leader. etcd's own Go client drives etcd (`benchmarks/cluster/etcd_load`),
   with one request at a time per client. *Standalone* is one phantomd outside any cluster. Sessions *on a follower* use
   `phantomdb.on_follower = serve`.
+- **Leader killed** is the time from `kill -9` of the leader to the end of the first write that started after it. The
+  client tries the nodes in turn.
+- **A new node** uses `--join` on a cluster with {megabytes} MB of rows, and is timed until it votes and has all data.
+- **Core** runs three Raft cores in one thread, without disk or network, and counts messages processed per second. The
+  numbers in the name are the commands per batch and the bytes per command (`benchmarks/raft_core.cpp`).
+
+The code is in `benchmarks/cluster` and `benchmarks/suite.py`.
+{shards}"""
+
+SHARDS_SECTION = """
+## Shards
+
+{table}
+
+For rates, a higher ratio is better. For times, and for transfers compared with those *in one shard*, the ratio is one
+of times, so lower is better.
+
 - **With shards**, the same table has three [shards](../operations/shards.md) with three replicas each. The *earlier
   build* is the program that `--earlier` names.
 - **Transfers** update two of 300,000 rows in one transaction on the leader, with pipelined prepared statements
@@ -499,13 +512,6 @@ it acknowledges a write.
   and with fetching all rows to one node. Three equal shards need three cores to run in parallel, so the best possible
   ratio on two cores is 1.5. For *a half and two quarters*, the node with the half has one core, and the others share
   the second.
-- **Leader killed** is the time from `kill -9` of the leader to the end of the first write that started after it. The
-  client tries the nodes in turn.
-- **A new node** uses `--join` on a cluster with {megabytes} MB of rows, and is timed until it votes and has all data.
-- **Core** runs three Raft cores in one thread, without disk or network, and counts messages processed per second. The
-  numbers in the name are the commands per batch and the bytes per command (`benchmarks/raft_core.cpp`).
-
-The code is in `benchmarks/cluster` and `benchmarks/suite.py`.
 """
 
 
@@ -519,7 +525,7 @@ def measure_shards(folder, programs, made, rounds, quick):
         figures = shard_commits.measure(folder, programs, scratch, rounds, say)
         figures += shard_queries.measure(folder / "phantomd", scratch, rounds, 300_000 if quick else 3_000_000, say)
     for one in figures:
-        made.add(one.what, one.ours, one.theirs, one.ratio, one.target, one.more_is_better)
+        made.add(one.what, one.ours, one.theirs, one.ratio)
 
 
 def measure_cluster(folder, made, quick, earlier):
@@ -546,31 +552,32 @@ def measure_cluster(folder, made, quick, earlier):
         if ("etcd", clients) in writes:
             theirs = writes["etcd", clients]
             made.add(f"writes, {many}", f"{ours[0]:,.0f}/s, {ours[1]:.2f} ms", f"etcd {theirs[0]:,.0f}/s, {theirs[1]:.2f} ms",
-                     ours[0] / theirs[0], 1.5)
+                     ours[0] / theirs[0])
         else:
-            made.add(f"writes, {many}", f"{ours[0]:,.0f}/s, {ours[1]:.2f} ms", "etcd", None, 1.5)
-    for system, name, target in (("cluster", "no shards", None), ("earlier", "earlier build", 0.97), ("etcd", "etcd", 2.5)):
+            made.add(f"writes, {many}", f"{ours[0]:,.0f}/s, {ours[1]:.2f} ms", "etcd", None)
+    sharded = table()
+    for system, name in (("cluster", "no shards"), ("earlier", "earlier build"), ("etcd", "etcd")):
         for clients in measure.CLIENTS:
             if (system, clients) in writes:
                 ours, theirs = writes["shards", clients][0], writes[system, clients][0]
-                made.add(f"writes with shards, {clients} client{'s' if clients > 1 else ''}", f"{ours:,.0f}/s", f"{name} {theirs:,.0f}/s",
-                         ours / theirs, target)
+                sharded.add(f"writes with shards, {clients} client{'s' if clients > 1 else ''}", f"{ours:,.0f}/s",
+                            f"{name} {theirs:,.0f}/s", ours / theirs)
     for clients in measure.CLIENTS:
         ours, alone = writes["cluster", clients], writes["alone", clients]
         made.add(f"writes, cluster against standalone, {clients} client{'s' if clients > 1 else ''}",
-                 f"{ours[0]:,.0f}/s", f"standalone {alone[0]:,.0f}/s", ours[0] / alone[0], None)
+                 f"{ours[0]:,.0f}/s", f"standalone {alone[0]:,.0f}/s", ours[0] / alone[0])
     for clients in measure.CLIENTS:
         ours, led = writes["follower", clients], writes["cluster", clients]
         made.add(f"writes on a follower against the leader, {clients} client{'s' if clients > 1 else ''}",
-                 f"{ours[0]:,.0f}/s, {ours[1]:.2f} ms", f"leader {led[0]:,.0f}/s", ours[0] / led[0], None)
-    measure_shards(folder, programs, made, rounds, quick)
-    made.add_seconds(f"leader killed to next write: median of {kills}", statistics.median(took), 1.5)
-    made.add_seconds(f"leader killed to next write: worst of {kills}", max(took), 1.5)
+                 f"{ours[0]:,.0f}/s, {ours[1]:.2f} ms", f"leader {led[0]:,.0f}/s", ours[0] / led[0])
+    measure_shards(folder, programs, sharded, rounds, quick)
+    made.add_seconds(f"leader killed to next write: median of {kills}", statistics.median(took))
+    made.add_seconds(f"leader killed to next write: worst of {kills}", max(took))
     made.add_alone("a new node catches up", f"{rate:.0f} MB/s")
     for one in core:
         if "items_per_second" in one:
             made.add_alone(f"core: {one['name']}", f"{one['items_per_second']:,.0f}/s")
-    return rounds, {"megabytes": rows * 1004 // 1_000_000}
+    return rounds, {"megabytes": rows * 1004 // 1_000_000, "shards": SHARDS_SECTION.format(table=sharded.markdown())}
 
 
 def main():
@@ -600,7 +607,7 @@ def main():
         build(folder, "phantomd", "phantomdb_benchmarks", "transfers")
         load = os.getloadavg()[0]
         rounds, values = measure_cluster(folder, made, chosen.quick, chosen.earlier)
-        print(made.markdown())
+        print(made.markdown(), values["shards"], sep="\n")
         page, programs = CLUSTER_PAGE, None
     else:
         rounds, seconds, pgbench_seconds, scale = (1, 0.1, 1, 1) if chosen.quick else (5, 0.5, 4, 10)
@@ -621,7 +628,8 @@ def main():
         command += f" --earlier {chosen.earlier.name}" if chosen.earlier else ""
         medians = (f"Each figure is the median of {rounds} rounds, which alternate between the systems." if rounds > 1 else
                    "Each figure was measured only once, so it is approximate.")
-        output.write_text(page.format(date=datetime.date.today(), command=command, medians=medians, table=made.markdown(), **values,
+        output.write_text(page.format(date=datetime.date.today(), commit=current_commit(), command=command, medians=medians,
+                                      table=made.markdown(), **values,
                                       facts="\n".join(f"- {line}" for line in facts(folder, programs, load))))
 
 

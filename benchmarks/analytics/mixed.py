@@ -72,11 +72,13 @@ def measure(options: Options, _: list[str]) -> dict[str, Timings]:
 
 def text(_: Options, lines: dict[str, Timings]) -> str:
     timings = lines[NAME]
-    rate, slowdown = timings[PLAIN].median_s / timings[COPIED].median_s, timings[BUSY].median_s / timings[IDLE].median_s
+    rate = timings[PLAIN].median_s / timings[COPIED].median_s
+    busy, idle = (timings[label].median_s / timings[FRESH].median_s for label in (BUSY, IDLE))
     return (
         f"One client runs rounds of {TRANSACTIONS:,} pgbench transactions at scale {PGBENCH_SCALE}, on a server with a\n"
         "[columnar index](../guides/columnar-tables.md#columnar-indexes) on each table and on one without. The report sums all\n"
         "accounts by branch, on one thread. These are wall-clock times.\n\n"
         + report.table(["work", "ms"], [[label, str(timing)] for label, timing in timings.items()])
-        + f"\n\nWith the copies, TPC-B keeps {rate:.2f} of its rate. Beside it, the report takes {slowdown:.2f} times its idle time."
+        + f"\n\nWith the copies, TPC-B keeps {rate:.2f} of its rate. Compared with its time before any transaction, the report takes\n"
+        + f"{busy:.1f} times as long during a round, and {idle:.1f} times as long between two rounds."
     )

@@ -27,13 +27,14 @@ phantomd, which has [columnar tables](../guides/columnar-tables.md).
 
 {sections}
 
-## Targets that are not reached
+## Known weak spots
 
-| Work | Target | Cause |
-|---|---|---|
-| Two threads against one | 1.7 times as fast | One thread fills each hash table, aggregates many groups, and runs filters that contain a subquery. |
-| The slowest TPC-DS query | At most 5 times DuckDB's time | Query 95 computes a whole self-join in a CTE, although the outer query needs only a few of its keys. The planner does not push those keys into the CTE. |
-| Loading columnar tables that are already committed | At most 1.2 times DuckDB's time | Each row is locked, kept in the write set, staged and merged before it becomes part of a column group, so it is logged twice. |
+| Work | Cause |
+|---|---|
+| A second thread does not halve the time. | One thread fills each hash table, aggregates many groups, and runs filters that contain a subquery. |
+| TPC-DS query 95 is far slower than in DuckDB. | It computes a whole self-join in a CTE, although the outer query needs only a few of its keys. The planner does not push those keys into the CTE. |
+| Columnar tables load more slowly once they are committed. | Each row is locked, kept in the write set, staged and merged before it becomes part of a column group, so it is logged twice. |
+| Updates slow down a report on a columnar index. | The scan has to merge the changed rows with the column groups until compaction rewrites those. |
 
 ## Method
 

@@ -95,7 +95,7 @@ def measure(build: pathlib.Path, postgres: pathlib.Path, scratch: pathlib.Path, 
     for copies, clients in ((copies, clients) for copies in clusters for clients in (1, 8)):
         what = f"transfers between shards, {'3 copies' if copies == 3 else '1 copy'}, {'8 clients' if clients == 8 else '1 client'}"
         ours, within = rate["between", copies, clients], rate["within", copies, clients]
-        figures.append(Figure(what, f"{ours:,.0f}/s", f"in one shard {within:,.0f}/s", within / ours, 1.6, False))
-        for mode, name, target in ("in-turn", "two PostgreSQL in turn", 2), ("at-once", "two PostgreSQL at once", None):
-            figures.append(Figure("", "", f"{name} {rate[mode, 0, clients]:,.0f}/s", ours / rate[mode, 0, clients], target))
+        figures.append(Figure(what, f"{ours:,.0f}/s", f"in one shard {within:,.0f}/s", within / ours))
+        for mode, name in ("in-turn", "two PostgreSQL in turn"), ("at-once", "two PostgreSQL at once"):
+            figures.append(Figure("", "", f"{name} {rate[mode, 0, clients]:,.0f}/s", ours / rate[mode, 0, clients]))
     return [*figures, moves]

@@ -21,8 +21,6 @@ class Figure:
     ours: str
     theirs: str
     ratio: float
-    target: float | None = None
-    more_is_better: bool = True
 
 
 def start(stack: contextlib.ExitStack, program: pathlib.Path, folder: pathlib.Path, *settings: str) -> list[str]:

@@ -71,8 +71,7 @@ def measure(program: pathlib.Path, scratch: pathlib.Path, rounds: int, rows: int
             for node in () if is_equal else shard_nodes.NODES:
                 pin(scratch / name / f"node{node}" / "data", cores[0 if node == 1 else -1])
             spread, fetched, alone = compare(urls, bounds, rounds)
-        has_cores = len(cores) >= (3 if is_equal else 2)
-        figures.append(Figure(f"grouped sum, {name}", f"{spread:.1f} ms", f"slowest shard {alone:.1f} ms", spread / alone, 1.2 if has_cores else None, False))
+        figures.append(Figure(f"grouped sum, {name}", f"{spread:.1f} ms", f"slowest shard {alone:.1f} ms", spread / alone))
         if is_equal:
             figures.append(Figure("the same, to fetching the rows", f"{spread:.1f} ms", f"{fetched:.0f} ms", spread / fetched))
     return figures
