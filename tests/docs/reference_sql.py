@@ -31,6 +31,10 @@ LARGER_UNITS = {
     "ms": (("min", 60_000), ("s", 1000)),
     "s": (("min", 60),),
 }
+# A node replaces these built-in defaults when it starts, so the single server that is queried here does not show them.
+CLUSTER_DEFAULTS = {
+    "phantomdb.on_follower": "`serve` [in a new cluster](../operations/clusters.md#connect-and-write), otherwise `redirect`",
+}
 NO_MAXIMUM = 2**31 - 1
 SHORT_TYPES = {"timestamp with time zone": "timestamptz", "double precision": "float8"}
 
@@ -51,6 +55,8 @@ FUNCTIONS = """
 
 
 def default_of(setting: Row) -> str:
+    if setting["name"] in CLUSTER_DEFAULTS:
+        return CLUSTER_DEFAULTS[setting["name"]]
     value = setting["boot_val"]
     if value.isdigit() and int(value) > 0:
         for unit, factor in LARGER_UNITS.get(setting["unit"], ()):
