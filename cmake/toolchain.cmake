@@ -18,7 +18,7 @@ if(PROJECT_IS_TOP_LEVEL)  # Within another project, that one chooses.
     set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
     find_program(CCACHE ccache)
-    if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+    if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)  # The development build replaces this launcher.
         # With a base folder, ccache makes paths relative, so clones share their objects. In depend mode it compares whole files and
         # never the preprocessor's output, which lacks the macros. That makes it safe for the precompiled headers of g++. Those of clang
         # record the times of files, and are not cached.

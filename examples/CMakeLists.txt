@@ -28,15 +28,19 @@ foreach(source IN LISTS sources)
     target_link_libraries(${name} PRIVATE ${library} phantomdb_strict)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/examples"
                                              LINKER_LANGUAGE CXX)  # The link options are those of the C++ compiler.
-    if(name STREQUAL "hybrid_search")  # It needs a model, so tests/vectors/ runs it.
+    if(source MATCHES "\\.cpp$")
+        set_target_properties(${name} PROPERTIES PHANTOMDB_USERS_COMPILER ON)
+    endif()
+    if(NOT PHANTOMDB_TESTS OR name STREQUAL "hybrid_search")  # That example needs a model, so tests/vectors/ runs it.
         continue()
     endif()
+    set(needs ${name})
     set(shell "")
     if(TARGET phantomsql AND EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${name}.sql")
+        list(APPEND needs phantomsql)
         set(shell -DSHELL=$<TARGET_FILE:phantomsql>)
     endif()
-    add_test(NAME example.${name}
-             COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${name}> -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/run/${name}
-                     -DNAME=${name} -DSOURCES=${CMAKE_CURRENT_SOURCE_DIR} ${shell} -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
-    set_tests_properties(example.${name} PROPERTIES TIMEOUT 120 FIXTURES_REQUIRED programs)
+    add_suite(example.${name} default NEEDS ${needs} TIMEOUT 120
+              COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${name}> -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/run/${name}
+                      -DNAME=${name} -DSOURCES=${CMAKE_CURRENT_SOURCE_DIR} ${shell} -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
 endforeach()

@@ -1,4 +1,4 @@
-"""TPC-H at scale 0.01 gives a single server's rows on each of three nodes, whose large tables are cut in three. Too long for the tests.
+"""TPC-H at scale 0.01 gives a single server's rows on each of three nodes, whose large tables are cut in three.
 
 tpch_shards.py BUILD_FOLDER [--groups]      the folder with phantomd; needs PyPI
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that real applications install, save and search on phantomd. This long run is not part of tools/test.
+"""Checks that real applications install, save and search on phantomd.
 
 Each application is unmodified, gets a new server, and connects as the owner of its database, which is no superuser.
 It also fails if the server logs a failed statement that PostgreSQL would not, or if the integrity check finds a problem.

@@ -2,8 +2,10 @@
 add_executable(client_runner program/runner.cpp)
 target_link_libraries(client_runner PRIVATE phantomdb_client Boost::json phantomdb_strict)  # It has neither the parser nor ICU.
 target_compile_options(client_runner PRIVATE -O0)
-add_dependencies(client_runner docs_typed-queries docs_typed-services docs_checked-sql docs_async)
+
+set(needs_of_typed_api test_database test_client)
+set(needs_of_guides docs_typed-queries docs_typed-services docs_checked-sql docs_async)
+set(needs_of_scenarios client_runner)
 foreach(name typed_api guides scenarios)
-    add_test(NAME client.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/run.py" "${PROJECT_BINARY_DIR}" ${name})
-    set_tests_properties(client.${name} PROPERTIES TIMEOUT 900 FIXTURES_REQUIRED programs)
+    add_script_suite(client.${name} default run.py ARGUMENTS "${PROJECT_BINARY_DIR}" ${name} NEEDS phantomd ${needs_of_${name}} TIMEOUT 900)
 endforeach()

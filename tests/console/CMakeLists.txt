@@ -6,6 +6,5 @@
 # console.data-tools   results, exports, cell editors, table forms and imports, in Chromium
 # console.operations   the pages about a sharded cluster, sagas, replication and roles, in Chromium
 foreach(name fresh http prometheus browser data-tools operations)
-    add_test(NAME console.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/run.py" ${name} "${PROJECT_BINARY_DIR}")
-    set_tests_properties(console.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RESOURCE_LOCK console)
+    add_script_suite(console.${name} default run.py ARGUMENTS ${name} "${PROJECT_BINARY_DIR}" LOCK console)
 endforeach()

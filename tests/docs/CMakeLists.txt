@@ -17,32 +17,30 @@ if(TARGET phantomdb_sql)
         endif()
         target_compile_options(docs_${name} PRIVATE -O0)  # These programs compile far longer than they run.
         target_include_directories(docs_${name} PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
-        add_test(NAME docs.${name} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/check.py" ${page}
-                                           "${PROJECT_BINARY_DIR}" "${CMAKE_COMMAND}")
-        set_tests_properties(docs.${name} PROPERTIES RESOURCE_LOCK build TIMEOUT 900 SKIP_RETURN_CODE 77)
+        set_target_properties(docs_${name} PROPERTIES PHANTOMDB_INCLUDES phantomdb/phantomdb.hpp)
+        add_script_suite(docs.${name} default check.py ARGUMENTS ${page} "${PROJECT_BINARY_DIR}" NEEDS docs_${name} phantomd phantomsql
+                         TIMEOUT 900)
     endforeach()
 endif()
-add_test(NAME docs.links COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/links.py")
-add_test(NAME docs.cpp_api COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/cpp_api.py")
-if(TARGET phantomd)
-    # The pages of docs/reference/ that are generated from the programs are current.
-    add_test(NAME docs.reference COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/reference.py" "${PROJECT_BINARY_DIR}")
-    set_tests_properties(docs.reference PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
+add_script_suite(docs.links quick links.py ARGUMENTS NEEDS)
+add_script_suite(docs.cpp_api quick cpp_api.py ARGUMENTS NEEDS)
+if(NOT TARGET phantomd)
+    return()
 endif()
+
+# docs.reference    The pages of docs/reference/ that are generated from the programs are current.
+add_script_suite(docs.reference quick reference.py TIMEOUT 300)
+
 # docs.server_tutorial, docs.cluster_tutorial    The commands of a tutorial are run, and must print what it shows (tutorials.py).
-if(TARGET phantomd)
-    foreach(name server cluster)
-        add_test(NAME docs.${name}_tutorial COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/tutorials.py"
-                                                    docs/start/${name}.md "${PROJECT_BINARY_DIR}")
-        set_tests_properties(docs.${name}_tutorial PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
-    endforeach()
-endif()
+foreach(name server cluster)
+    add_script_suite(docs.${name}_tutorial default tutorials.py ARGUMENTS docs/start/${name}.md "${PROJECT_BINARY_DIR}" TIMEOUT 900)
+endforeach()
+
 # docs.embed_tutorial    The tutorial's project is built against an installation of this build, and prints what the page shows.
-if(TARGET phantomd AND PHANTOMDB_INSTALL)
-    add_test(NAME docs.embed_tutorial COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/embed_tutorial.py" "${PROJECT_BINARY_DIR}")
+if(PHANTOMDB_INSTALL)
     set(environment "CXX=${CMAKE_CXX_COMPILER}" CMAKE_GENERATOR=Ninja)
     if(PHANTOMDB_SANITIZE)
         list(APPEND environment "CXXFLAGS=-fsanitize=${PHANTOMDB_SANITIZE}")
     endif()
-    set_tests_properties(docs.embed_tutorial PROPERTIES TIMEOUT 900 ENVIRONMENT "${environment}" FIXTURES_REQUIRED programs)
+    add_script_suite(docs.embed_tutorial default embed_tutorial.py NEEDS ${installed_targets} TIMEOUT 900 ENVIRONMENT ${environment})
 endif()

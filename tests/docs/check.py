@@ -1,4 +1,4 @@
-"""check.py PAGE BINARY_FOLDER CMAKE: builds what extract.py made of a page and holds the page to what it shows.
+"""check.py PAGE BINARY_FOLDER: runs what extract.py made of a page and holds the page to what it shows.
 
     ```cpp        compiled and run over the directory store.phantom
     ```sql        run by phantomsql over a directory of its own; the rows are those of the ```cpp above it
@@ -28,7 +28,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 from servers import free_port  # noqa: E402
 
-PAGE, BINARIES, CMAKE = sys.argv[1], pathlib.Path(sys.argv[2]), sys.argv[3]
+PAGE, BINARIES = sys.argv[1], pathlib.Path(sys.argv[2])
 PROGRAM = "docs_" + pathlib.Path(PAGE).stem.lower()
 SHELL = BINARIES / "phantomsql"
 failures, skipped = [], []
@@ -169,10 +169,6 @@ def main():
     for block in blocks:
         if block.language not in known:
             fail(block.line - 1, f"a block is one of {', '.join(sorted(known))}")
-    built = run(CMAKE, "--build", BINARIES, "--target", PROGRAM, "phantomsql", "phantomd")
-    if built.returncode != 0:
-        print(built.stdout, built.stderr, file=sys.stderr)
-        raise SystemExit(f"{PAGE} does not compile")
     check_sentences()
     with tempfile.TemporaryDirectory() as temporary:
         folder = pathlib.Path(temporary)

@@ -1,3 +1,7 @@
-# documents.server   collections through psql: scripts, MongoDB's recorded results, indexes beside scans, competing clients, a dump. Skipped without PostgreSQL 15's programs.
-add_test(NAME documents.server COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/run.py" "${PROJECT_BINARY_DIR}")
-set_tests_properties(documents.server PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+# documents.server    collections through psql: scripts, MongoDB's recorded results, indexes beside scans, competing clients, a dump.
+#                     Skipped without PostgreSQL 15's programs.
+# documents.mongodb   random filters, updates and pipelines beside MongoDB. Skipped unless a mongod is on the PATH.
+add_script_suite(documents.server default run.py)
+add_suite(documents.mongodb long NEEDS phantomd TIMEOUT 3600
+          COMMAND sh -c "mongod=$(command -v mongod) && exec \"$@\" \"$mongod\" || echo 'skipped: mongod is not installed' && exit 77" sh
+                  "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/compare_mongodb.py" "${PROJECT_BINARY_DIR}")

@@ -4,7 +4,5 @@ foreach(driver IN LISTS drivers)
     if(NOT IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${driver}" OR driver STREQUAL "__pycache__")
         continue()
     endif()
-    add_test(NAME drivers.${driver}
-             COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/run.py" ${driver} "${PROJECT_BINARY_DIR}")
-    set_tests_properties(drivers.${driver} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+    add_script_suite(drivers.${driver} default run.py ARGUMENTS ${driver} "${PROJECT_BINARY_DIR}")
 endforeach()

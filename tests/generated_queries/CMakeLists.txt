@@ -9,5 +9,6 @@ set_target_properties(generated_queries PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${C
 target_link_libraries(generated_queries PRIVATE phantomdb_sql)
 target_include_directories(generated_queries PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_compile_options(generated_queries PRIVATE -O0 -w)  # Many of its subqueries get the warning about whole tables.
-add_test(NAME query.generated COMMAND generated_queries)
-set_tests_properties(query.generated PROPERTIES TIMEOUT 300 FIXTURES_REQUIRED programs)
+set_target_properties(generated_queries PROPERTIES PHANTOMDB_INCLUDES phantomdb/sql.hpp)
+add_suite(query.generated default NEEDS generated_queries TIMEOUT 300 COMMAND $<TARGET_FILE:generated_queries>)
+add_script_suite(query.generated_seeds long run.py ARGUMENTS "${PROJECT_BINARY_DIR}" 2 10 NEEDS generated_queries LOCK build TIMEOUT 3600)

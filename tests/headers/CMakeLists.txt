@@ -1,13 +1,16 @@
-# headers.alone       Each header compiles alone. What another file includes before anything else is alone there, and is not
-#                     compiled once more for it (who includes what first is read when this is configured).
-#                     Without PHANTOMDB_LONG_TESTS, only the headers at the top and up to 40 that have changed lately.
-# headers.clang       The library and the programs that instantiate it are free of warnings under clang as well, where it is at
-#                     hand: all headers and the libraries in one unit, then each tool and example; nothing is generated.
-# headers.sanitized   Constant queries are planned under -fsanitize=undefined as well.
+# headers.top_level   Each header at the top of the library compiles alone.
+# headers.alone       So does every other header. What another file includes before anything else is alone there, and is not compiled
+#                     once more for it (who includes what first is read when this is configured).
+# headers.gcc         The library and the programs that instantiate it are free of warnings under g++ as well: all headers and the
+#                     libraries in one unit, then each tool and example; nothing is generated. A build with g++ has headers.clang instead.
+# headers.sanitized   g++ plans constant queries under -fsanitize=undefined as well.
 # An edit makes ninja check again only what includes it.
 
-include(precompiled)
 find_package(Clang QUIET)
+find_package(GCC QUIET)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set(GCC_COMPILER "${CMAKE_CXX_COMPILER}")
+endif()
 
 set(flags -std=c++20 ${strict_warnings} "-I${PROJECT_SOURCE_DIR}/include")
 if(TARGET phantomdb_sql)
@@ -22,7 +25,8 @@ endif()
 # Compiles `source` by the command given, and appends a file that says it went well to the list `checked`. Waits for `precompiled`.
 function(check_source name source)
     set(stamp "${CMAKE_CURRENT_BINARY_DIR}/${name}.checked")
-    add_custom_command(OUTPUT "${stamp}" COMMAND ${ARGN} ${flags} "${definitions}" -MD -MF "${stamp}.d" -MT "${stamp}" "${source}"
+    add_custom_command(OUTPUT "${stamp}" COMMAND ${compile_launcher} ${ARGN} ${flags} "${definitions}" -c "${source}" -MD -MF "${stamp}.d"
+                                                  -MT "${stamp}"
                        COMMAND ${CMAKE_COMMAND} -E touch "${stamp}" DEPENDS "${source}" ${precompiled} DEPFILE "${stamp}.d"
                        COMMENT "checking ${name}" COMMAND_EXPAND_LISTS VERBATIM)
     set(checked ${checked} "${stamp}" PARENT_SCOPE)
@@ -62,6 +66,7 @@ foreach(base IN LISTS bases)
     string(MAKE_C_IDENTIFIER "base_${base}" name)
     add_precompiled(${name} ${compiler} phantomdb/${base}.hpp ${flags} ${definitions})
     set(file_of_${name} "${precompiled}")
+    set(flags_of_${name} ${precompiled_flags})
     set(waiting ${readers_of_phantomdb/${base}.hpp})
     while(waiting)
         list(POP_BACK waiting header)
@@ -72,63 +77,66 @@ foreach(base IN LISTS bases)
     endwhile()
 endforeach()
 
-if(NOT PHANTOMDB_LONG_TESTS)
-    # Who edits a header is who mostly forgets an include.
-    string(REGEX MATCHALL "phantomdb/[a-z0-9_/]+\\.hpp" changed_lately "${recent_changes}")
-    if(changed_lately)
-        list(SUBLIST changed_lately 0 40 changed_lately)  # a shallow clone names all, and so gets just the first
-    endif()
-    set(left_out ${headers})
-    list(FILTER left_out INCLUDE REGEX "^phantomdb/.+/")
-    list(REMOVE_ITEM left_out ${changed_lately})
-else()
-    set(left_out ${alone_already})
-endif()
-
+set(top_level "")
 set(checked "")
 foreach(header IN LISTS headers)
     file(STRINGS "${PROJECT_SOURCE_DIR}/include/${header}" guard REGEX "^#pragma once$" LIMIT_COUNT 1)
     if(NOT guard)
         message(SEND_ERROR "include/${header} lacks #pragma once")
     endif()
-    if(header IN_LIST left_out)
+    if(header IN_LIST alone_already AND header MATCHES "/.+/")
         continue()
     endif()
     string(MAKE_C_IDENTIFIER "${header}" name)
     set(source "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
     file(CONFIGURE OUTPUT "${source}" CONTENT "#include <${header}>\n")
     set(precompiled ${file_of_${base_of_${header}}})
-    set(first "")
-    if(precompiled)
-        set(first -include "${CMAKE_CURRENT_BINARY_DIR}/${base_of_${header}}.hpp")
+    check_source(${name} "${source}" ${compiler} ${flags_of_${base_of_${header}}} -fsyntax-only)
+    if(NOT header MATCHES "/.+/")
+        list(POP_BACK checked stamp)
+        list(APPEND top_level "${stamp}")
     endif()
-    check_source(${name} "${source}" ${compiler} ${first} -fsyntax-only)
 endforeach()
+add_custom_target(headers_top_level DEPENDS ${top_level})
+add_build_suite(headers.top_level default headers_top_level)
 add_custom_target(headers_alone DEPENDS ${checked})
-add_build_test(headers.alone headers_alone)
+add_build_suite(headers.alone long headers_alone)
 
-set(checked "")
 set(precompiled "")
-check_source(sanitized_plans "${CMAKE_CURRENT_SOURCE_DIR}/sanitized_plans.cpp" ${CMAKE_CXX_COMPILER} -fsyntax-only -fsanitize=undefined
-             "-I${PROJECT_SOURCE_DIR}/tests")
-add_custom_target(headers_sanitized DEPENDS ${checked})
-add_build_test(headers.sanitized headers_sanitized)
+if(GCC_COMPILER)
+    set(checked "")
+    check_source(sanitized_plans "${CMAKE_CURRENT_SOURCE_DIR}/sanitized_plans.cpp" ${GCC_COMPILER} -fsyntax-only -fsanitize=undefined
+                 "-I${PROJECT_SOURCE_DIR}/tests")
+    add_custom_target(headers_sanitized DEPENDS ${checked})
+    add_build_suite(headers.sanitized default headers_sanitized)
+endif()
 
-if(Clang_FOUND)
+set(other_name gcc)
+set(other_compiler "${GCC_COMPILER}")
+list(APPEND flags -Wno-shadow -Wno-subobject-linkage)  # g++ takes joined files for headers: see cmake/toolchain.cmake.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    set(other_name clang)
+    set(other_compiler "${Clang_COMPILER}")
+    list(REMOVE_ITEM flags -Wno-shadow -Wno-subobject-linkage)
+endif()
+if(other_compiler)
     set(checked "")
     list(JOIN headers ">\n#include <" whole)
     set(whole "#include <${whole}>\n")
-    file(GLOB programs CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*.cpp")
+    set(programs "")
+    if(other_name STREQUAL "clang" OR NOT PHANTOMDB_DEVELOPMENT)  # The development build compiles the examples with g++.
+        file(GLOB programs CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*.cpp")
+    endif()
     if(TARGET phantomdb_sql)
         string(APPEND whole "#include <phantomdb/phantomdb.ipp>\n#include <phantomdb/sql.ipp>\n#include <phantomdb/client.ipp>\n#include <phantomdb/testing.ipp>\n")
         file(GLOB tools CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tools/*")
         list(APPEND tools tests/cluster/program tests/compare/program tests/fuzz/program tests/raft/program tests/torture/program)
         foreach(tool IN LISTS tools)
-            file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/${tool}/*.cpp")
-            list(JOIN sources "\"\n#include \"" joined)
+            file(GLOB sources CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/${tool}/*.cpp")
+            list(JOIN sources ">\n#include <" joined)
             if(sources)
                 string(MAKE_C_IDENTIFIER "${tool}" name)
-                file(CONFIGURE OUTPUT ${name}.cpp CONTENT "#include \"${joined}\"\n")
+                file(CONFIGURE OUTPUT ${name}.cpp CONTENT "#include <${joined}>\n")
                 list(APPEND programs "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
             endif()
         endforeach()
@@ -138,14 +146,9 @@ if(Clang_FOUND)
         cmake_path(GET source STEM name)
         cmake_path(GET source PARENT_PATH folder)
         cmake_path(GET folder STEM folder)
-        set(precompiled "")
-        set(first "")
-        if(folder STREQUAL "examples")  # They get this header precompiled in users' projects, too.
-            set(precompiled "${file_of_base_phantomdb}")
-            set(first -include "${CMAKE_CURRENT_BINARY_DIR}/base_phantomdb.hpp")
-        endif()
-        check_source(clang_${folder}_${name} "${source}" ${Clang_COMPILER} ${first} -fsyntax-only "-I${PROJECT_SOURCE_DIR}/tests")
+        check_source(${other_name}_${folder}_${name} "${source}" ${other_compiler} -fsyntax-only "-I${PROJECT_SOURCE_DIR}/tests"
+                     -idirafter "${PROJECT_SOURCE_DIR}")
     endforeach()
-    add_custom_target(headers_clang DEPENDS ${checked})
-    add_build_test(headers.clang headers_clang)
+    add_custom_target(headers_${other_name} DEPENDS ${checked})
+    add_build_suite(headers.${other_name} default headers_${other_name})
 endif()

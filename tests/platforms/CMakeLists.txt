@@ -1,20 +1,18 @@
-# platforms.windows, platforms.macos   The engine compiles for these systems. tools/platforms is the long form: docs/start/platforms.md.
-#                                      Skipped without mingw-w64, and where pip cannot install zig.
-# They run with PHANTOMDB_LONG_TESTS, and after a change of the engine, of the page or of these checks.
-file(GLOB engine_parts RELATIVE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/include/phantomdb/*")
-list(FILTER engine_parts EXCLUDE REGEX "/(cluster|debugger|server|sql|testing)(\\..pp)?$")
-is_due(due ${engine_parts} docs/start/platforms.md tests/platforms/)
-foreach(system windows macos)
-    if(NOT due)
-        add_skipped_test(platforms.${system})
-        continue()
-    endif()
-    add_test(NAME platforms.${system}
-             COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${system}.py" short "${PROJECT_BINARY_DIR}/platforms")
-    set_tests_properties(platforms.${system} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
-endforeach()
-
 # platforms.without_apt   tools/bootstrap names what is missing, and calls Homebrew on macOS.
 if(TARGET phantomd)
-    add_test(NAME platforms.without_apt COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/without_apt.py")
+    add_script_suite(platforms.without_apt default without_apt.py ARGUMENTS NEEDS)
 endif()
+
+# platforms.apt_locks     The scripts wait while another process holds a lock of apt.
+add_script_suite(platforms.apt_locks default apt_locks.py ARGUMENTS NEEDS)
+
+# platforms.windows_engine, .macos_engine   The engine compiles for these systems. They are skipped without mingw-w64, and where pip
+#                                           cannot install zig.
+foreach(system windows macos)
+    add_script_suite(platforms.${system}_engine long ${system}.py ARGUMENTS short "${PROJECT_BINARY_DIR}/platforms" NEEDS)
+endforeach()
+
+# The checks of tools/platforms install their own toolchains: docs/start/platforms.md.
+foreach(check windows windows_programs macos arm64 conda workflow)
+    add_suite(platforms.${check} long LOCK build TIMEOUT 3600 COMMAND "${PROJECT_SOURCE_DIR}/tools/platforms" ${check})
+endforeach()

@@ -32,12 +32,12 @@ def write_launchers(folder: pathlib.Path, emulator: list[str], programs: pathlib
 
 def programs_pass(launchers: pathlib.Path) -> bool:
     """Runs smoke.py, foreign_programs.py and the SQL scripts."""
-    if not build(NATIVE, [], ["built_first"]):
+    if not build(NATIVE, [], ["phantomd", "phantomsql", "stalling_disk", "test_sql"]):
         return False
     checks: dict[str, list[str | pathlib.Path]] = {
         "the programs alone": [sys.executable, common.HERE / "smoke.py", launchers],
         "the programs beside native ones": [sys.executable, common.HERE / "foreign_programs.py", NATIVE, launchers],
-        "the SQL scripts": [NATIVE / "tests" / "test_sql", "*whatever keeps the tables"],
+        "the SQL scripts": [NATIVE / "tests" / "test_sql", "[one_server],[other_settings]"],
     }
     environment = {**os.environ, "PHANTOMDB_TOOLS": str(launchers)}
     return all([common.report(name, subprocess.run(command, env=environment).returncode == 0) for name, command in checks.items()])

@@ -9,16 +9,6 @@
 #     recovery.tar.zst         a full backup, an increment and an archive (check_recovery) with what directories.expected says
 #     encrypted.tar.zst        an encrypted directory, backup and repository, with their keys (check_encrypted)
 file(GLOB releases CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)
-add_custom_target(promises)
-
-# Programs that link phantomdb::phantomdb get its header precompiled. Here they share one copy.
-file(CONFIGURE OUTPUT prelude.cpp CONTENT "")
-add_library(promises_prelude OBJECT EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/prelude.cpp")
-set_target_properties(promises_prelude PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
-target_link_libraries(promises_prelude PRIVATE phantomdb)
-target_compile_options(promises_prelude PRIVATE -O0)
-target_precompile_headers(promises_prelude PRIVATE <phantomdb/phantomdb.hpp>)
-
 foreach(release IN LISTS releases)
     if(NOT IS_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}/${release}")
         continue()
@@ -42,16 +32,11 @@ foreach(release IN LISTS releases)
         add_executable(${program} EXCLUDE_FROM_ALL ${source})
         target_link_libraries(${program} PRIVATE ${libraries})
         target_compile_options(${program} PRIVATE -O0)  # compiled often, run for a moment
-        if(text MATCHES "#include <phantomdb/phantomdb.hpp>" AND NOT "phantomdb_sql" IN_LIST libraries)  # SQL has other definitions.
-            set_target_properties(${program} PROPERTIES DISABLE_PRECOMPILE_HEADERS OFF)
-            target_precompile_headers(${program} REUSE_FROM promises_prelude)
-        endif()
-        add_dependencies(promises ${program})
-        add_test(NAME promises.${release}.${name}
-                 COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${program}> -DSOURCES=${CMAKE_CURRENT_SOURCE_DIR}/${release}
-                         -DNAME=${name} -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/run/${release}.${name}
-                         -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
-        set_tests_properties(promises.${release}.${name} PROPERTIES FIXTURES_REQUIRED promises TIMEOUT 120)
+        set_target_properties(${program} PROPERTIES PHANTOMDB_USERS_COMPILER ON)
+        add_suite(promises.${release}.${name} default NEEDS ${program} TIMEOUT 120
+                  COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${program}> -DSOURCES=${CMAKE_CURRENT_SOURCE_DIR}/${release}
+                          -DNAME=${name} -DFOLDER=${CMAKE_CURRENT_BINARY_DIR}/run/${release}.${name}
+                          -P ${CMAKE_CURRENT_SOURCE_DIR}/run.cmake)
     endforeach()
     if(NOT TARGET phantomsql)
         continue()
@@ -59,36 +44,33 @@ foreach(release IN LISTS releases)
     set(stored "${CMAKE_CURRENT_SOURCE_DIR}/${release}")
     foreach(kind directories programs)
         if(EXISTS "${stored}/${kind}.tar.zst")
-            add_test(NAME promises.${release}.${kind}
-                     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_directories $<TARGET_FILE:phantomsql> ${stored}/${kind}.tar.zst
-                             ${stored}/${kind}.expected)
+            add_suite(promises.${release}.${kind} default NEEDS phantomd phantomsql
+                      COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_directories $<TARGET_FILE:phantomsql> ${stored}/${kind}.tar.zst
+                              ${stored}/${kind}.expected)
         endif()
     endforeach()
     if(EXISTS "${stored}/backup.phantom.zst")
-        add_test(NAME promises.${release}.backup
-                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_backup $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
-                         ${stored}/backup.phantom.zst ${stored}/backup.expected)
+        add_suite(promises.${release}.backup default NEEDS phantomd phantomsql
+                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_backup $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
+                          ${stored}/backup.phantom.zst ${stored}/backup.expected)
     endif()
     if(EXISTS "${stored}/recovery.tar.zst")
-        add_test(NAME promises.${release}.recovery
-                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_recovery $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
-                         ${stored}/recovery.tar.zst ${stored}/directories.expected)
+        add_suite(promises.${release}.recovery default NEEDS phantomd phantomsql
+                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_recovery $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
+                          ${stored}/recovery.tar.zst ${stored}/directories.expected)
     endif()
     if(EXISTS "${stored}/encrypted.tar.zst")
-        add_test(NAME promises.${release}.encrypted
-                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_encrypted $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
-                         ${stored}/encrypted.tar.zst)
+        add_suite(promises.${release}.encrypted default NEEDS phantomd phantomsql
+                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_encrypted $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
+                          ${stored}/encrypted.tar.zst)
     endif()
     if(EXISTS "${stored}/cluster.tar.zst")
         set(expected "${stored}/cluster.expected")
         if(NOT EXISTS "${expected}")
             set(expected "${stored}/backup.expected")
         endif()
-        add_test(NAME promises.${release}.cluster
-                 COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_cluster $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
-                         ${stored}/cluster.tar.zst ${expected})
-        set_tests_properties(promises.${release}.cluster PROPERTIES SKIP_RETURN_CODE 77)
+        add_suite(promises.${release}.cluster default NEEDS phantomd phantomsql
+                  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_cluster $<TARGET_FILE:phantomd> $<TARGET_FILE:phantomsql>
+                          ${stored}/cluster.tar.zst ${expected})
     endif()
 endforeach()
-add_build_test(promises.compile promises)
-set_tests_properties(promises.compile PROPERTIES FIXTURES_SETUP promises)

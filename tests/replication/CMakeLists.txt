@@ -23,7 +23,13 @@
 # replication.group_hosts     a node with several groups hands them over when it stops, and starts without their files.
 # replication.lost_groups     groups with one replica lose their node or their files; lock waits in groups of other nodes.
 # replication.point_in_time   the WAL archive of a cluster through kills and moves; restores from it, and what they refuse.
-foreach(part IN ITEMS point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_sagas group_readers group_transactions lost_groups feeds subscriptions nodes any_node regions shards legacy_shards remote_rows pipelines spread reservations amounts logical)
-    add_test(NAME replication.${part} COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
-    set_tests_properties(replication.${part} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
-endforeach()
+add_server_suites(default point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_sagas
+                  group_readers group_transactions group_hosts lost_groups feeds subscriptions nodes any_node regions shards legacy_shards
+                  remote_rows pipelines spread reservations amounts logical)
+
+# replication.group_kills       large and prepared transactions in three Raft groups through kills and moves.
+# replication.rolling_upgrade   a cluster of release b736400 is upgraded node by node.
+add_server_suites(long group_kills)
+add_suite(replication.rolling_upgrade long NEEDS phantomd LOCK build TIMEOUT 3600
+          COMMAND sh -c "earlier=$(\"$0\" b736400) && exec \"$@\" \"$earlier\"" "${PROJECT_SOURCE_DIR}/tools/build_release"
+                  "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/rolling_upgrade.py" "${PROJECT_BINARY_DIR}")

@@ -1,8 +1,5 @@
 #!/usr/bin/env python3
-"""Large and prepared transactions in three Raft groups stay whole through kills and moves, and large ones fit in little memory.
-
-It takes a few minutes, so ctest does not run it: python3 tests/replication/group_kills.py build/test
-"""
+"""Large and prepared transactions in three Raft groups stay whole through kills and moves, and large ones fit in little memory."""
 
 from __future__ import annotations
 

@@ -12,6 +12,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 
 import servers  # noqa: E402
+from tiers import scaled  # noqa: E402
 
 PHANTOMD = pathlib.Path(sys.argv.pop(1)).resolve() / "phantomd"
 
@@ -19,7 +20,7 @@ PHANTOMD = pathlib.Path(sys.argv.pop(1)).resolve() / "phantomd"
 def psql(server, text, database="postgres", user="postgres"):
     address = f"postgresql://{user}@127.0.0.1:{server.port}/{database}"
     command = ["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-v", "VERBOSITY=verbose", address]
-    return subprocess.run(command, input=text, capture_output=True, text=True, check=False, timeout=200)
+    return subprocess.run(command, input=text, capture_output=True, text=True, check=False, timeout=scaled(200))
 
 
 class Client:
@@ -88,13 +89,13 @@ class Stage(unittest.TestCase):
         self.assertIn(f"ERROR:  {state}", psql(server, text, **who).stderr)
 
     def eventually(self, server, text, wanted, **who):
-        deadline = time.monotonic() + 100
+        deadline = time.monotonic() + scaled(100)
         while (seen := psql(server, text, **who).stdout.splitlines()) != wanted and time.monotonic() < deadline:
             time.sleep(0.03)
         self.assertEqual(seen, wanted, server.log()[-1500:])
 
     def leader_of(self, nodes):
-        deadline = time.monotonic() + 60
+        deadline = time.monotonic() + scaled(60)
         for node in itertools.takewhile(lambda _: time.monotonic() < deadline, itertools.cycle(nodes)):
             if psql(node, "show in_hot_standby").stdout.strip() == "off":
                 return node

@@ -155,7 +155,7 @@ void run_with_other_settings(std::vector<script_statement> const& statements, st
     static std::regex const about_plans("subqueries|unnested|joined|common_tables|indexes|plans");
     static std::regex const changes_rows("^(INSERT|UPDATE|DELETE|MERGE|COMMIT|ALTER TABLE)");
     std::string const columnar = "default_table_access_method=columnar -c force_parallel_mode=on";
-    bool const takes_all = std::getenv("PHANTOMDB_LONG_TESTS") != nullptr ||
+    bool const takes_all = is_long_run() ||
                            std::getenv("PHANTOMDB_SCRIPTS") != nullptr || std::regex_search(name, about_plans);
     if (takes_all) settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
     else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
@@ -222,32 +222,41 @@ void run_on_cluster(private_postgres& oracle, int groups) {
     }
 }
 
-}  // namespace
-
-TEST_CASE("scripts: every statement answers as PostgreSQL's, whatever keeps the tables") {
-    private_postgres* const oracle = private_postgres::shared();
-    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+/// Runs each script with tables of `engine`. With `repeats`, a script without lock waits then runs with other settings.
+void run_on_one_server(private_postgres& oracle, std::string const& engine, bool repeats) {
     temporary_folder folder;
     phantomd_server const phantom(folder / "data", {"--set", "max_prepared_transactions=4"});
-    sql_client ours(phantom.connection()), theirs(oracle->connection());
+    sql_client ours(phantom.connection()), theirs(oracle.connection());
 
     for (auto const& file : chosen_scripts()) {
         auto const statements = read_script(read_file(file));
         REQUIRE(!statements.empty());
-        for (std::string const engine : {"btree", "lsm"}) {
-            DYNAMIC_SECTION(file.stem().string() << " in " << engine) {
-                std::string const name = file.stem().string() + "_" + engine;
-                REQUIRE(ours.query("create database " + name).ok());
-                REQUIRE(theirs.query("create database " + name).ok());
-                stage here(phantom.connection("options='-c default_table_access_method=" + engine + "' dbname=" + name),
-                           ours);
-                stage there(oracle->connection(name), theirs);
-                auto const answers = run_script(statements, here, there);
-                if (engine == "lsm" && answers.size() == statements.size())
-                    run_with_other_settings(statements, answers, phantom, name);
-            }
+        DYNAMIC_SECTION(file.stem().string() << " in " << engine) {
+            std::string const name = file.stem().string() + "_" + engine;
+            REQUIRE(ours.query("create database " + name).ok());
+            REQUIRE(theirs.query("create database " + name).ok());
+            stage here(phantom.connection("options='-c default_table_access_method=" + engine + "' dbname=" + name),
+                       ours);
+            stage there(oracle.connection(name), theirs);
+            auto const answers = run_script(statements, here, there);
+            if (repeats && answers.size() == statements.size())
+                run_with_other_settings(statements, answers, phantom, name);
         }
     }
+}
+
+}  // namespace
+
+TEST_CASE("scripts: every statement answers as PostgreSQL's", "[one_server]") {
+    private_postgres* const oracle = private_postgres::shared();
+    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    run_on_one_server(*oracle, "btree", false);
+}
+
+TEST_CASE("scripts: the same with other storage engines, rewrites and memory limits", "[other_settings]") {
+    private_postgres* const oracle = private_postgres::shared();
+    if (oracle == nullptr) PHANTOMDB_SKIP("PostgreSQL 15 is not installed");
+    run_on_one_server(*oracle, "lsm", true);
 }
 
 TEST_CASE("scripts: the same in a cluster, with each client on another node") {

@@ -40,6 +40,13 @@ class Skips(unittest.TestCase):
         self.assertEqual(summary_of("run", unittest_output("pass", skip)), "1 passed, 0 failed, 1 skipped")
         self.assertEqual(summary_of("run", unittest_output(skip, skip)), "0 passed, 0 failed, 2 skipped")
 
+    def test_a_report_of_a_sanitizer_fails_the_run(self):
+        with tempfile.TemporaryDirectory() as folder:
+            pathlib.Path(folder, "test.1").write_text("WARNING: data race")
+            result = subprocess.run([sys.executable, COUNT_TESTS, folder], capture_output=True, text=True)
+        self.assertIn("data race", result.stdout)
+        self.assertEqual((result.returncode, result.stdout.splitlines()[-1]), (1, "0 passed, 1 failed"))
+
     def test_slowest_tests_come_first(self):
         with tempfile.NamedTemporaryFile("w") as report:
             cases = "".join(f'<testcase name="t{seconds}" status="run" time="{seconds}.2"/>' for seconds in range(30))

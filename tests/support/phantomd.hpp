@@ -47,7 +47,7 @@ public:
     /// Asks it to stop; its exit status.
     int stop(int signal = SIGTERM) {
         server_.kill(signal);
-        return server_.wait_for(std::chrono::seconds(30));
+        return server_.wait_for(scaled(std::chrono::seconds(30)));
     }
     process& handle() { return server_; }
 

@@ -53,9 +53,18 @@ inline int free_port() {
     throw std::runtime_error("no free port");
 }
 
+/// Multiplies a time limit by PHANTOMDB_TIME_FACTOR, which slow machines and sanitizers need.
+inline std::chrono::milliseconds scaled(std::chrono::milliseconds limit) {
+    char const* const factor = std::getenv("PHANTOMDB_TIME_FACTOR");
+    return factor != nullptr ? limit * std::stoi(factor) : limit;
+}
+
+/// Returns whether the tests run in their long forms.
+inline bool is_long_run() { return std::getenv("PHANTOMDB_LONG_TESTS") != nullptr; }
+
 /// Polls `condition` until it holds. Returns false after `limit`, which only a test that fails should reach.
 template <class Condition>
-bool comes_true(Condition condition, std::chrono::milliseconds limit = std::chrono::minutes(1)) {
+bool comes_true(Condition condition, std::chrono::milliseconds limit = scaled(std::chrono::minutes(1))) {
     auto const deadline = std::chrono::steady_clock::now() + limit;
     while (!condition()) {
         if (std::chrono::steady_clock::now() > deadline) return false;
@@ -177,7 +186,7 @@ struct program_result {
 
 /// Runs a program to its end, with `input` on its standard input.
 inline program_result run_program(std::vector<std::string> command, std::string const& input = "",
-                                  std::chrono::milliseconds limit = std::chrono::minutes(5),
+                                  std::chrono::milliseconds limit = scaled(std::chrono::minutes(5)),
                                   process_options options = {}) {
     temporary_folder streams;
     options.input = streams / "in";

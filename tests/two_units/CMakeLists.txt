@@ -18,4 +18,4 @@ add_custom_command(OUTPUT copy.o COMMAND ${CMAKE_COMMAND} -E copy $<TARGET_OBJEC
 add_executable(two_units EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/main.cpp" "${CMAKE_CURRENT_BINARY_DIR}/copy.o")
 set_target_properties(two_units PROPERTIES OUTPUT_NAME two_units_linked)  # a folder there has the target's name
 target_link_libraries(two_units PRIVATE two_units_unit $<TARGET_NAME_IF_EXISTS:phantomdb_client>)
-add_build_test(two_units.link two_units)
+add_build_suite(two_units.link default two_units)

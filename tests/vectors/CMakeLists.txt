@@ -1,7 +1,6 @@
 # These tests run vectors and models on real servers. The docstring of each file says what it covers.
-foreach(part IN ITEMS values indexes clients models minilm)
-    add_test(NAME vectors.${part} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/${part}.py" "${PROJECT_BINARY_DIR}")
-    set_tests_properties(vectors.${part} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
-        ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/replication")
-endforeach()
-set_tests_properties(vectors.minilm PROPERTIES FIXTURES_REQUIRED programs)
+add_server_suites(default values indexes clients models TIMEOUT 900)
+if(PHANTOMDB_EXAMPLES)
+    add_script_suite(vectors.minilm default minilm.py NEEDS phantomd phantomsql hybrid_search TIMEOUT 900
+                     ENVIRONMENT "PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/replication")
+endif()

@@ -1,14 +1,19 @@
 # The simulation of Raft groups. docs/internals/testing.md has its long commands.
 
-file(GLOB simulation_sources CONFIGURE_DEPENDS *.cpp)
-add_executable(simulate_groups ${simulation_sources})
+# Most of the compile time goes into the headers that all files share, so they are one unit.
+file(GLOB sources CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/tests" *.cpp)
+list(JOIN sources ">\n#include <" includes)
+file(CONFIGURE OUTPUT joined.cpp CONTENT "#include <${includes}>\n")
+add_executable(simulate_groups "${CMAKE_CURRENT_BINARY_DIR}/joined.cpp")
 target_include_directories(simulate_groups PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_link_libraries(simulate_groups PRIVATE phantomdb_sql phantomdb_strict CLI11::CLI11)
-# Most of the compile time goes into the headers that all files share.
-set_target_properties(simulate_groups PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}" UNITY_BUILD ON
-                      UNITY_BUILD_BATCH_SIZE 0)
+set_target_properties(simulate_groups PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}" PHANTOMDB_LEVEL O1
+                                                 PHANTOMDB_JOINS_FILES ON)
 
-add_test(NAME cluster.groups_simulation COMMAND simulate_groups --seeds 500)
-set_tests_properties(cluster.groups_simulation PROPERTIES FIXTURES_REQUIRED programs TIMEOUT 1800)
-add_test(NAME cluster.groups_omissions_apply
-         COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/find_omissions.py" --check)
+set(seeds 500)
+if(PHANTOMDB_LONG_TESTS)
+    set(seeds 20000)
+endif()
+add_suite(cluster.groups_simulation default NEEDS simulate_groups TIMEOUT 1800 COMMAND $<TARGET_FILE:simulate_groups> --seeds ${seeds})
+add_script_suite(cluster.groups_omissions_apply quick find_omissions.py ARGUMENTS --check NEEDS)
+add_script_suite(cluster.groups_omissions long find_omissions.py NEEDS simulate_groups LOCK build TIMEOUT 3600)

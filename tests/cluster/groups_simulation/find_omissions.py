@@ -64,6 +64,9 @@ def build_program(build: Path) -> Path:
             continue
         print(f"Compiling {source.name}", flush=True)
         compiler, *options = shlex.split(unit["command"])
+        if "-include-pch" in options:  # The precompiled header has the unedited files.
+            place = options.index("-include-pch")
+            del options[place : place + 2]
         objects[source] = options[options.index("-o") + 1] = str(folder / f"{source.parent.name}_{source.stem}.o")
         subprocess.run([compiler, f"-I{folder}", "-include", "planted.hpp", *options, "-w"], cwd=build, check=True)
     commands = subprocess.check_output(["ninja", "-t", "commands", "-s", "simulate_groups"], cwd=build, text=True)

@@ -32,7 +32,7 @@ OLDER = {
 }
 # These are older than the type check, and only ruff reads them.
 UNTYPED = {"deploy/conan/conanfile.py", "deploy/conan/test_package/conanfile.py"}
-TYPED_TESTS = ("tests/applications/", "tests/packaging/", "tests/support/")
+TYPED_TESTS = ("tests/applications/", "tests/packaging/", "tests/runner/", "tests/support/")
 FOLDERS = ("benchmarks", "cmake", "deploy", "docs", "examples", "tests", "tools")
 
 

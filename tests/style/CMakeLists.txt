@@ -1,0 +1,20 @@
+# These checks read the source, and need no program.
+foreach(check layers_bite engine_boundary skips_counted build_jobs)
+    add_script_suite(style.${check} quick ${check}.py ARGUMENTS NEEDS)
+endforeach()
+add_script_suite(style.layers quick ../../tools/check_layers ARGUMENTS NEEDS)
+add_script_suite(style.format quick ../../tools/check_format ARGUMENTS NEEDS)
+add_script_suite(style.units quick units.py ARGUMENTS "${CMAKE_COMMAND}" NEEDS)
+add_script_suite(style.files_in_tiers quick files_in_tiers.py NEEDS)
+add_script_suite(style.runner default runner.py ARGUMENTS NEEDS)
+add_script_suite(style.python quick python/check.py NEEDS)
+if(TARGET phantomdb_sql)
+    get_target_property(pg_query_headers PgQuery::PgQuery INTERFACE_INCLUDE_DIRECTORIES)
+    add_script_suite(style.parse_tree_names quick parse_tree_names.py ARGUMENTS "${pg_query_headers}" NEEDS)
+endif()
+
+# style.cpp runs clang-tidy on one core, so it comes before the builds that can fill all cores at the end of a run.
+set(lint nice -n 19 "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/cpp/check.py" "${PROJECT_BINARY_DIR}")
+add_suite(style.cpp default LOCK build COST 1100 TIMEOUT 3600 COMMAND ${lint})
+add_suite(style.cpp_changed quick TIMEOUT 3600 COMMAND ${lint} --changed)
+add_script_suite(style.cpp_findings default cpp/findings.py NEEDS)
