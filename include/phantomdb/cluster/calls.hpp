@@ -15,6 +15,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/mvcc/feed_records.hpp>
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/mvcc/leader_link.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
@@ -28,6 +29,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -137,14 +139,22 @@ struct call_error {
     }
 };
 
-/// The leader ends the batch of another node's transaction with an erasure of this key. That node applies the log itself, so it sees
-/// whether its transaction was committed even if the leader dies before it replies.
+/// The leader adds an erasure of this key to the batch of another node's transaction. That node applies the log itself,
+/// so it sees whether its transaction was committed even if the leader dies before it replies. Other records may follow
+/// the mark, but nodes of earlier releases find it only at the end of a batch.
 inline std::string commit_mark(std::uint64_t process, std::uint64_t transaction) {
     std::string key = mvcc::notice_prefix(mvcc::notice_kind::commit_mark);
     for (std::uint64_t const number : {process, transaction}) {
         for (int shift = 56; shift >= 0; shift -= 8) key.push_back(static_cast<char>(number >> shift));
     }
     return key;
+}
+
+/// Returns the transaction's number if `key` is a `commit_mark`, of whichever process.
+inline std::optional<std::uint64_t> marked_transaction(std::string_view key) {
+    static std::string const prefix = mvcc::notice_prefix(mvcc::notice_kind::commit_mark);
+    if (key.size() != prefix.size() + 2 * sizeof(std::uint64_t) || !key.starts_with(prefix)) return std::nullopt;
+    return mvcc::load_big_endian<std::uint64_t>(key, key.size() - sizeof(std::uint64_t));
 }
 
 struct call_limits {

@@ -13,6 +13,7 @@
 #include <phantomdb/cluster/calls.hpp>
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/storage/any_log.hpp>
+#include <phantomdb/storage/write_batch.hpp>
 
 #include <algorithm>
 #include <functional>
@@ -91,13 +92,9 @@ public:
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) {
         std::lock_guard const hold(mutex_);
         applied_ = last;
+        note_marks(batches);
         for (auto const& [number, one] : lines_) {
-            if (!one->mark.empty()) {
-                one->may_have_missed_mark |= skips;
-                for (storage::logged_batch const& batch : batches) {
-                    if (batch.bytes.ends_with(one->mark)) one->marked_at = batch.lsn;
-                }
-            }
+            if (!one->mark.empty()) one->may_have_missed_mark |= skips;
             if (one->is_lost || (one->awaited && *one->awaited <= last.index)) one->changed->notify_one();
         }
     }
@@ -248,6 +245,19 @@ private:
         if (m.kind == call_kind::roll_heard) return {lines_.begin(), lines_.end()};
         auto const [first, end] = lines_.equal_range(m.transaction);
         return {first, end};
+    }
+
+    /// A mark can be anywhere in its batch, and values and other keys can contain its bytes, so the batches are decoded.
+    /// That happens once for all lines, and only while this node has a commit in flight.
+    void note_marks(std::span<storage::logged_batch const> batches) {
+        if (std::ranges::all_of(lines_, [](auto const& entry) { return entry.second->mark.empty(); })) return;
+        for (storage::logged_batch const& batch : batches) {
+            storage::write_batch::for_each_erased_key(batch.bytes, [&](std::string_view key) {
+                auto const transaction = marked_transaction(key);
+                auto const entry = transaction ? lines_.find(*transaction) : lines_.end();
+                if (entry != lines_.end() && entry->second->mark == key) entry->second->marked_at = batch.lsn;
+            });
+        }
     }
 
     /// Returns true if the line's thread must be woken. A roll, which addresses several lines, wakes none.

@@ -80,6 +80,15 @@ public:
         }
     }
 
+    /// Calls `on_erase(key)` for each single key that the batch with these `bytes()` erases. Copies nothing, and skips
+    /// values unread. Throws `data_corrupted` if the bytes are not a batch's.
+    template <class OnErase>
+    static void for_each_erased_key(std::string_view bytes, OnErase const& on_erase) {
+        while (!bytes.empty()) {
+            if (change const next = take(bytes); next.kind == erase_kind) on_erase(next.key);
+        }
+    }
+
     /// The batch whose `bytes()` these are. Throws data_corrupted where they are not a batch's.
     static write_batch from_bytes(std::string bytes) {
         write_batch batch;

@@ -16,8 +16,8 @@ class marking_log final : public storage::log_kind {
 public:
     explicit marking_log(std::unique_ptr<storage::log_kind> log) noexcept : log_(std::move(log)) {}
 
-    /// The first and the last change tell what kind of batch it is, so the mark becomes the second. A notice matters
-    /// only as the last change, so the mark goes before it.
+    /// The first and the last change tell what kind of batch it is, so the mark becomes the second. It goes before
+    /// a notice, which may be a commit mark that nodes of earlier releases expect at the end.
     storage::lsn_type append(std::string_view payload, epoch_type epoch) override {
         std::string_view rest = payload;
         if (!rest.empty() && storage::object_of(batch_change::take(rest).key) == mvcc::notices_id) rest = payload;
