@@ -200,7 +200,13 @@ void divided_commit::add_ownership() {
 }
 
 bool divided_commit::hands_over() const {
-    auto const changes_rules = [](auto const& entry) { return entry.second.batch.first_key() == rule_change_key(); };
+    auto const changes_rules = [](auto const& entry) {
+        std::string const rule_change = rule_change_key();
+        bool is_erased = false;
+        storage::write_batch::for_each_erased_key(entry.second.batch.bytes(),
+                                                  [&](std::string_view key) { is_erased |= key == rule_change; });
+        return is_erased;
+    };
     if (before != after && std::ranges::any_of(parts, changes_rules)) return true;
     return before != after && std::ranges::any_of(replaced_shards(*before, *after), [&](group_shard const* shard) {
                return !after->shards_of(shard->family).empty();
