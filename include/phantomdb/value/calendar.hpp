@@ -96,9 +96,4 @@ constexpr civil_time civil_from_microseconds(std::int64_t microseconds) {
             static_cast<int>(rest / microseconds_per_second % 60), static_cast<int>(rest % microseconds_per_second)};
 }
 
-constexpr std::int64_t microseconds_from_civil(civil_time const& time) {
-    return days_from_civil(time.date) * microseconds_per_day + time.hour * microseconds_per_hour +
-           time.minute * microseconds_per_minute + time.second * microseconds_per_second + time.microsecond;
-}
-
 }  // namespace phantomdb

@@ -255,10 +255,4 @@ private:
     std::shared_ptr<shard_caller> const caller_;
 };
 
-/// Returns null unless one log has shards. The result lives as long as the snapshot.
-template <class Snapshot>
-shard_rows const* shard_rows_of(Snapshot const& snapshot) {
-    return snapshot.routed() != nullptr ? dynamic_cast<shard_rows const*>(snapshot.routed()->stored_rows()) : nullptr;
-}
-
 }  // namespace phantomdb::cluster
