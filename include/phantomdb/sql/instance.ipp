@@ -168,8 +168,8 @@ void instance::shared_state::start_tasks(instance_options const& options) {
         if (!is_done && ring->is_rotating()) encryption::rotate_data_keys(engine, step);
         is_done = true;
     };
-    key_rotation = std::make_shared<repeating_task>(mvcc::background_task::key_rotation, listener,
-                                                    std::chrono::hours(6), std::move(resume));
+    key_rotation = std::make_shared<retrying_task>(mvcc::background_task::key_rotation, listener, std::chrono::hours(6),
+                                                   std::move(resume));
 }
 
 std::unique_ptr<log_archive::group_archive> node_archive_of(instance::shared_state const& shared) {

@@ -33,7 +33,7 @@
 
 namespace phantomdb::sql {
 
-class repeating_task;
+class retrying_task;
 class replicated_instance;
 class saga_service;
 class session;
@@ -135,7 +135,7 @@ struct instance::shared_state {
     std::atomic<std::int64_t> reloaded_at{0};  ///< It is 0 until the configuration is read a second time.
     reader_barriers barriers{shard->changes()};
     std::shared_ptr<backups::service> backup_service;  ///< It is null unless the archive is a repository.
-    std::shared_ptr<repeating_task>
+    std::shared_ptr<retrying_task>
         key_rotation;  ///< It finishes a rotation of the data keys that a stop has interrupted.
 
     /// Reads the configuration again, and tells the shard. Sessions take it over at their next transaction.

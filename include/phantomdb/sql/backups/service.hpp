@@ -3,7 +3,7 @@
 
 #include <phantomdb/sql/backups/chunked_backup.hpp>
 #include <phantomdb/sql/instance.hpp>
-#include <phantomdb/sql/repeating_task.hpp>
+#include <phantomdb/sql/retrying_task.hpp>
 
 namespace phantomdb::sql::backups {
 
@@ -48,7 +48,7 @@ private:
     std::atomic<bool> needs_full_backup_{false};
     std::unique_ptr<log_objects> log_;  // Only `maintain` uses this and the next.
     clock::time_point next_merge_{};
-    repeating_task maintenance_, trials_;
+    retrying_task maintenance_, trials_;
 };
 
 }  // namespace phantomdb::sql::backups
