@@ -1,6 +1,7 @@
 #include "subscriptions.hpp"
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/env/sockets.hpp>
 #include <phantomdb/net/tls_policy.hpp>
 #include <phantomdb/sql/replication/subscriber.hpp>
@@ -10,41 +11,16 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <list>
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 
 namespace {
 
 using namespace phantomdb;
 using namespace std::chrono_literals;
 using server::log_level;
-
-/// A flag that ends pauses early.
-class stop_signal {
-public:
-    void raise() {
-        {
-            std::lock_guard const hold(mutex_);
-            is_raised_ = true;
-        }
-        raised_.notify_all();
-    }
-    bool is_raised() const { return is_raised_; }
-    /// False once it is raised.
-    bool pause(std::chrono::milliseconds length) {
-        std::unique_lock hold(mutex_);
-        return !raised_.wait_for(hold, length, [&] { return is_raised(); });
-    }
-
-private:
-    std::mutex mutex_;
-    std::condition_variable raised_;
-    std::atomic<bool> is_raised_{false};
-};
 
 class publisher_connection {
 public:
@@ -62,16 +38,16 @@ public:
     }
 
     /// The result of phantom.send_changes. Throws the publisher's error, or 08006.
-    std::string ask(std::string const& request, stop_signal const& stop) {
+    std::string ask(std::string const& request, std::atomic<bool> const& is_stopping) {
         char const* const value = request.data();
         int const length = static_cast<int>(request.size()), binary = 1;
         if (PQsendQueryParams(connection_.get(), "select phantom.send_changes($1::bytea)", 1, nullptr, &value, &length,
                               &binary, binary) == 0)
             fail("08006", "lost the connection to the publisher");
-        result_pointer const result = next_result(stop);
+        result_pointer const result = next_result(is_stopping);
         if (PQresultStatus(result.get()) != PGRES_TUPLES_OK || PQntuples(result.get()) != 1)
             throw refusal(result.get());
-        while (next_result(stop)) {
+        while (next_result(is_stopping)) {
         }
         return {PQgetvalue(result.get(), 0, 0), static_cast<std::size_t>(PQgetlength(result.get(), 0, 0))};
     }
@@ -80,7 +56,7 @@ private:
     using result_pointer = std::unique_ptr<PGresult, decltype(&PQclear)>;
     static constexpr std::chrono::seconds silence_limit{30};
 
-    result_pointer next_result(stop_signal const& stop) {
+    result_pointer next_result(std::atomic<bool> const& is_stopping) {
         PGconn* const connection = connection_.get();
         for (auto last_sign = std::chrono::steady_clock::now();;) {
             int const unsent = PQflush(connection);
@@ -90,7 +66,7 @@ private:
                                                  {PQsocket(connection), true, unsent != 0}))
                 last_sign = std::chrono::steady_clock::now();
             if (PQconsumeInput(connection) == 0) fail("08006", "lost the connection to the publisher");
-            if (stop.is_raised() || std::chrono::steady_clock::now() - last_sign > silence_limit)
+            if (is_stopping || std::chrono::steady_clock::now() - last_sign > silence_limit)
                 throw error(sqlstate{"08006"}, "the publisher does not answer");
         }
     }
@@ -133,37 +109,41 @@ private:
 class subscription_worker {
 public:
     subscription_worker(sql::instance data, sql::subscription wanted, server::event_log& log)
-        : data_(std::move(data)), wanted_(std::move(wanted)), log_(log), thread_([this] { run(); }) {}
+        : data_(std::move(data)), wanted_(std::move(wanted)), log_(log) {
+        task_.start_with_last_round(0ms, [this](bool is_last) {
+            has_ended_ = is_last;
+            return is_last ? 0ms : attempt();
+        });
+    }
     ~subscription_worker() {
         stop();
-        thread_.join();
+        task_.stop();
     }
     subscription_worker(subscription_worker const&) = delete;
     subscription_worker& operator=(subscription_worker const&) = delete;
 
     sql::subscription const& wanted() const { return wanted_; }
-    bool is_stopping() const { return stop_.is_raised(); }
+    bool is_stopping() const { return task_.is_stopping(); }
     bool has_ended() const { return has_ended_; }
     void stop() {
-        stop_.raise();
+        task_.request_stop();
         std::lock_guard const hold(mutex_);
         if (subscriber_) subscriber_->stop();
     }
 
 private:
-    void run() {
-        do {
-            try {
-                follow();
-            } catch (error const& failure) {
-                note(failure.message + (failure.hint.empty() ? "" : ". " + failure.hint));
-            } catch (std::exception const& failure) {
-                note(failure.what());
-            }
-            std::lock_guard const hold(mutex_);
-            subscriber_.reset();
-        } while (stop_.pause(std::exchange(pause_, std::min<std::chrono::milliseconds>(2 * pause_, 5s))));
-        has_ended_ = true;
+    /// Returns the pause before the next attempt.
+    std::chrono::milliseconds attempt() {
+        try {
+            follow();
+        } catch (error const& failure) {
+            note(failure.message + (failure.hint.empty() ? "" : ". " + failure.hint));
+        } catch (std::exception const& failure) {
+            note(failure.what());
+        }
+        std::lock_guard const hold(mutex_);
+        subscriber_.reset();
+        return std::exchange(pause_, std::min<std::chrono::milliseconds>(2 * pause_, 5s));
     }
 
     void follow() {
@@ -172,8 +152,8 @@ private:
             subscriber_.emplace(data_, wanted_);
         }
         publisher_connection publisher(wanted_, data_.setting("phantomdb.require_post_quantum") == "on");
-        while (!stop_.is_raised()) {
-            subscriber_->apply(publisher.ask(subscriber_->request(), stop_));
+        while (!task_.is_stopping()) {
+            subscriber_->apply(publisher.ask(subscriber_->request(), task_.is_stopping()));
             pause_ = first_pause;
             if (std::exchange(problem_, "") != "")
                 log_.write(log_level::info, "subscription resumed",
@@ -182,7 +162,7 @@ private:
     }
 
     void note(std::string const& problem) noexcept {
-        if (stop_.is_raised()) return;
+        if (task_.is_stopping()) return;
         try {
             if (std::exchange(problem_, problem) != problem) {
                 log_.write(log_level::warning, "subscription is failing",
@@ -198,13 +178,12 @@ private:
     sql::instance data_;
     sql::subscription const wanted_;
     server::event_log& log_;
-    stop_signal stop_;
     std::mutex mutex_;  // for making and ending `subscriber_`
     std::optional<sql::subscriber> subscriber_;
     std::string problem_;
     std::chrono::milliseconds pause_ = first_pause;
     std::atomic<bool> has_ended_{false};
-    std::thread thread_;
+    env::repeating_task task_;
 };
 
 }  // namespace
@@ -212,19 +191,19 @@ private:
 struct subscription_runner::state {
     sql::instance data;
     server::event_log& log;
-    stop_signal stop{};
-    std::thread thread{[this] { run(); }};
+    env::repeating_task task{};
 
-    void run() {
-        std::list<subscription_worker> workers;
-        do {
-            try {
-                adjust(workers);
-            } catch (std::exception const& failure) {
-                log.write(log_level::warning, "subscriptions are not started", {{"message", failure.what()}});
-            }
-        } while (stop.pause(250ms));
-        for (auto& worker : workers) worker.stop();
+    std::chrono::milliseconds round(std::list<subscription_worker>& workers, bool is_last) {
+        if (is_last) {
+            for (auto& worker : workers) worker.stop();
+            return 0ms;
+        }
+        try {
+            adjust(workers);
+        } catch (std::exception const& failure) {
+            log.write(log_level::warning, "subscriptions are not started", {{"message", failure.what()}});
+        }
+        return 250ms;
     }
 
     void adjust(std::list<subscription_worker>& workers) {
@@ -238,9 +217,11 @@ struct subscription_runner::state {
 };
 
 subscription_runner::subscription_runner(sql::instance data, server::event_log& log)
-    : state_(new state{std::move(data), log}) {}
-
-subscription_runner::~subscription_runner() {
-    state_->stop.raise();
-    state_->thread.join();
+    : state_(new state{std::move(data), log}) {
+    auto round = [&self = *state_, workers = std::list<subscription_worker>()](bool is_last) mutable {
+        return self.round(workers, is_last);
+    };
+    state_->task.start_with_last_round(0ms, std::move(round));
 }
+
+subscription_runner::~subscription_runner() = default;

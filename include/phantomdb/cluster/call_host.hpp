@@ -7,6 +7,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/shard_node.hpp>
 #include <phantomdb/cluster/task_pool.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 
 #include <atomic>
@@ -15,7 +16,6 @@
 #include <memory>
 #include <mutex>
 #include <string_view>
-#include <thread>
 
 namespace phantomdb::cluster {
 
@@ -51,7 +51,7 @@ private:
     void run(std::function<void()> task) override;
 
     void deliver(node_id from, call_message message);
-    void keep_time();
+    void tick();
 
     replica& node_;
     coordinator coordinator_;
@@ -61,10 +61,7 @@ private:
     std::atomic<bool> serves_{false};
 
     task_pool tasks_;  // Its mutex is taken after those of both sides.
-    std::mutex mutex_;
-    std::condition_variable stops_;
-    bool is_stopping_ = false;
-    std::thread ticker_;
+    env::repeating_task ticker_;
 };
 
 }  // namespace phantomdb::cluster

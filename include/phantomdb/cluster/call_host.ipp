@@ -36,7 +36,10 @@ call_host::call_host(replica& node, mvcc::local_shard& shard, leader_services& s
     groups_.send_requests_by(shards_.serve_groups(
         [this](std::string_view request, mvcc::interrupt const& cancel) { return groups_.answer(request, cancel); },
         [this](std::string_view request) { return groups_.answer_at_once(request); }));
-    ticker_ = std::thread([this] { keep_time(); });
+    ticker_.start(call_tick, [this] {
+        tick();
+        return call_tick;
+    });
 }
 
 call_host::~call_host() { stop(); }
@@ -46,13 +49,9 @@ void call_host::stop() {
     coordinator_.stop();
     participant_.stop();
     shards_.stop();
-    {
-        std::lock_guard const hold(mutex_);
-        is_stopping_ = true;
-    }
-    stops_.notify_all();
+    ticker_.request_stop();
     tasks_.stop();
-    if (ticker_.joinable()) ticker_.join();
+    ticker_.stop();
     groups_.root().history().close();
 }
 
@@ -99,19 +98,14 @@ void call_host::wait(std::unique_lock<std::mutex>& hold, std::condition_variable
     node_wait_ns() += std::chrono::nanoseconds(std::chrono::steady_clock::now() - begun).count();
 }
 
-void call_host::keep_time() {
-    std::unique_lock hold(mutex_);
-    while (!stops_.wait_for(hold, call_tick, [&] { return is_stopping_; })) {
-        hold.unlock();
-        tasks_.collect();
-        try {
-            coordinator_.tick();
-            participant_.tick();
-            shards_.tick();
-            groups_.tick();
-        } catch (std::exception const&) {  // out of memory or threads: the next tick tries again
-        }
-        hold.lock();
+void call_host::tick() {
+    tasks_.collect();
+    try {
+        coordinator_.tick();
+        participant_.tick();
+        shards_.tick();
+        groups_.tick();
+    } catch (std::exception const&) {  // out of memory or threads: the next tick tries again
     }
 }
 

@@ -4,13 +4,14 @@
 /// `batch_deltas`, or when its backlog has stopped changing.
 #pragma once
 
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/index_packing.hpp>
 #include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/postings/packer.hpp>
 
-#include <condition_variable>
 #include <map>
+#include <mutex>
 
 namespace phantomdb {
 
@@ -19,27 +20,22 @@ public:
     explicit worker(data_directory::engine& engine) : parts(engine) {}
 
     void notice(schema::catalog const& catalog) noexcept {
-        std::lock_guard const hold(mutex_);
-        if (is_stopping_ || thread_.joinable()) return;
+        if (!task_.can_start()) return;
         auto const has_search_index = [](auto const& entry) {
             return std::ranges::any_of(entry.second->indexes, &schema::index_descriptor::is_search);
         };
         if (std::none_of(catalog.tables().begin(), catalog.tables().end(), has_search_index)) return;
         try {
-            thread_ = std::thread([this] { run(); });
+            task_.start(pause, [this] {
+                if (is_enabled) round();
+                return pause;
+            });
         } catch (std::exception const&) {
             return;  // The next schema change tries again.
         }
     }
 
-    void stop() {
-        {
-            std::lock_guard const hold(mutex_);
-            is_stopping_ = true;
-        }
-        wake_.notify_all();
-        if (thread_.joinable()) thread_.join();
-    }
+    void stop() { task_.stop(); }
 
     bool takes_writes() const {
         try {
@@ -80,17 +76,8 @@ private:
         std::uint64_t idle_state = 0;  // The index needs no look while the newest snapshot has this state.
     };
 
-    void run() {
-        cancellable const stops(&is_stopping_);
-        std::unique_lock hold(mutex_);
-        while (!wake_.wait_for(hold, pause, [&] { return is_stopping_.load(); })) {
-            hold.unlock();
-            if (is_enabled) round();
-            hold.lock();
-        }
-    }
-
     void round() noexcept {
+        cancellable const stops(&task_.is_stopping());
         auto const catalog = parts.catalog->current();
         if (std::exchange(catalog_version_, catalog->version()) != catalog->version())
             std::erase_if(indexes_, [&](auto const& entry) { return !catalog->table(entry.first.first); });
@@ -115,15 +102,13 @@ private:
         if (weighted < (state.backlog == before ? idle_deltas : batch_deltas)) return;
         // The pass is bounded, so that steady writes to one index do not starve the others.
         pack(table, index.id,
-             [&](std::uint64_t packed) { return !is_stopping_ && is_enabled && packed < 4 * state.backlog; });
+             [&](std::uint64_t packed) { return !task_.is_stopping() && is_enabled && packed < 4 * state.backlog; });
     }
 
-    std::mutex mutex_, step_mutex_;
-    std::condition_variable wake_;
-    std::atomic<bool> is_stopping_{false};
-    std::thread thread_;
+    std::mutex step_mutex_;
     std::uint64_t catalog_version_ = 0;
     std::map<std::pair<schema::object_id, schema::object_id>, progress> indexes_;
+    env::repeating_task task_;
 };
 
 index_packing::index_packing(data_directory::engine& parts) : worker_(std::make_shared<worker>(parts)) {}

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/quoting.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/monitoring.hpp>
 #include <phantomdb/server/span_export.hpp>
@@ -12,8 +13,8 @@
 
 #include <openssl/ssl.h>
 
-#include <condition_variable>
-#include <thread>
+#include <array>
+#include <chrono>
 
 namespace phantomdb::server {
 
@@ -57,20 +58,14 @@ public:
 
     void start() {
         records_.attach(*this);
-        threads_[0] = std::thread([this] { repeat("sampling failed", [this] { return sampler_.step(); }); });
-        threads_[1] = std::thread([this] { repeat("spans dropped", [this] { return export_spans(); }); });
-        threads_[2] = std::thread([this] { repeat("slot check failed", [this] { return check_slots(); }); });
+        repeat(tasks_[0], "sampling failed", [this] { return sampler_.step(); });
+        repeat(tasks_[1], "spans dropped", [this] { return export_spans(); });
+        repeat(tasks_[2], "slot check failed", [this] { return check_slots(); });
     }
 
     ~state() {
-        {
-            std::lock_guard const hold(mutex_);
-            is_stopping_ = true;
-        }
-        stopped_.notify_all();
-        for (std::thread& thread : threads_) {
-            if (thread.joinable()) thread.join();
-        }
+        for (env::repeating_task& task : tasks_) task.request_stop();
+        for (env::repeating_task& task : tasks_) task.stop();
         records_.audit.sync();
         records_.detach(*this);
     }
@@ -80,22 +75,19 @@ private:
 
     /// Calls `step`, which returns the next pause, until the stop and once more then. Logs one failure a minute at most.
     template <class Step>
-    void repeat(std::string_view failure_event, Step const& step) {
-        auto quiet_until = std::chrono::steady_clock::now();
-        std::chrono::milliseconds pause{0};
-        for (bool is_last = false; !is_last;) {
-            std::unique_lock hold(mutex_);
-            is_last = stopped_.wait_for(hold, std::exchange(pause, usual_pause), [this] { return is_stopping_; });
-            hold.unlock();
+    void repeat(env::repeating_task& task, std::string_view failure_event, Step step) {
+        auto round = [this, failure_event, step, quiet_until = std::chrono::steady_clock::now()](bool) mutable {
             try {
-                if (records_.attach(*this)) pause = step();
+                if (records_.attach(*this)) return step();
             } catch (std::bad_alloc const&) {  // the log would need memory, too
             } catch (std::exception const& failure) {
-                if (std::chrono::steady_clock::now() < quiet_until) continue;
+                if (std::chrono::steady_clock::now() < quiet_until) return usual_pause;
                 quiet_until = std::chrono::steady_clock::now() + std::chrono::minutes(1);
                 context_.log.write(log_level::warning, failure_event, {{"message", failure.what()}});
             }
-        }
+            return usual_pause;
+        };
+        task.start_with_last_round({}, std::move(round));
     }
 
     std::chrono::milliseconds check_slots() {
@@ -149,10 +141,7 @@ private:
     sql::monitor::records& records_;
     tls_identity const* const identity_;
     sql::monitor::sampler sampler_;
-    std::mutex mutex_;
-    std::condition_variable stopped_;
-    bool is_stopping_ = false;
-    std::thread threads_[3];
+    std::array<env::repeating_task, 3> tasks_;
 };
 
 monitoring::monitoring(server_context& context, tls_identity const* identity)

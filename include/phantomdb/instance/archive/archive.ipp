@@ -9,6 +9,7 @@
 #pragma once
 
 #include <phantomdb/env/paths.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/files.hpp>
 #include <phantomdb/instance/archive/marks.hpp>
@@ -17,11 +18,9 @@
 #include <phantomdb/storage/persistent_store.hpp>
 
 #include <algorithm>
-#include <condition_variable>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <thread>
 #include <utility>
 
 namespace phantomdb::log_archive {
@@ -93,15 +92,8 @@ public:
           folder_(std::move(folder)),
           owner_(std::move(owner)),
           listener_(std::move(listener)),
-          open_repository_(std::move(open_repository)),
-          thread_([this] { run(); }) {}
-    ~archived_log() override {
-        {
-            std::lock_guard const hold(mutex_);
-            is_closing_ = true;
-        }
-        closing_.notify_one();
-        thread_.join();
+          open_repository_(std::move(open_repository)) {
+        task_.start_with_last_round(interval, [this](bool) { return round(); });
     }
 
     storage::lsn_type append(std::string_view batch, epoch_type in) override { return append_behind({}, batch, in); }
@@ -130,18 +122,13 @@ public:
 private:
     static constexpr std::chrono::seconds interval{1};
 
-    void run() {
-        for (bool is_last = false; !is_last;) {
-            {
-                std::unique_lock hold(mutex_);
-                is_last = closing_.wait_for(hold, interval, [this] { return is_closing_; });
-            }
-            try {
-                attempt();
-            } catch (std::exception const&) {  // no memory even to report: the next round tries again
-                target_.reset();
-            }
+    std::chrono::seconds round() {
+        try {
+            attempt();
+        } catch (std::exception const&) {  // no memory even to report: the next round tries again
+            target_.reset();
         }
+        return interval;
     }
 
     void attempt() {
@@ -212,10 +199,8 @@ private:
     bool has_failed_ = false;
 
     mutable std::mutex mutex_;
-    std::condition_variable closing_;
-    bool is_closing_ = false;
     storage::archive_statistics figures_;
-    std::thread thread_;  // last: it uses all of the above
+    env::repeating_task task_;  // last: it uses all of the above
 };
 
 }  // namespace

@@ -9,16 +9,15 @@
 /// 6. when the OAuth token that it logged in with expires.
 #pragma once
 
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/sql/access/rules.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
 #include <chrono>
-#include <condition_variable>
 #include <map>
 #include <memory>
 #include <mutex>
-#include <thread>
 
 namespace phantomdb::server::http {
 
@@ -77,8 +76,7 @@ private:
     std::mutex mutex_;
     std::map<sql::sha256_digest, std::shared_ptr<entry>> entries_;
     bool is_stopping_ = false;
-    std::condition_variable stopped_;
-    std::thread sweeper_;  ///< from the first login on
+    env::repeating_task sweeper_;  ///< from the first login on
 };
 
 }  // namespace phantomdb::server::http

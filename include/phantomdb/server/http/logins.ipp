@@ -59,7 +59,7 @@ struct logins::entry {
 
 logins::~logins() {
     terminate_all();
-    if (sweeper_.joinable()) sweeper_.join();
+    sweeper_.stop();
 }
 
 std::string logins::open(credential proof, peer_address const& peer, std::string server_address,
@@ -76,7 +76,11 @@ std::string logins::open(credential proof, peer_address const& peer, std::string
     std::string token = sql::base64(sql::random_bytes(32));
     std::lock_guard const lock(mutex_);
     if (is_stopping_) throw error(errc::cannot_connect_now, "the database system is shutting down");
-    if (!sweeper_.joinable()) sweeper_ = std::thread([this] { sweep(); });
+    static constexpr std::chrono::milliseconds sweep_interval{200};
+    sweeper_.start(sweep_interval, [this] {
+        sweep();
+        return sweep_interval;
+    });
     entries_[sql::sha256(token)] = login;
     return token;
 }
@@ -126,25 +130,23 @@ void logins::terminate_all() {
     std::lock_guard const lock(mutex_);
     is_stopping_ = true;
     for (auto const& [hash, login] : entries_) login->terminate();
-    stopped_.notify_all();
+    sweeper_.request_stop();
 }
 
 void logins::sweep() {
-    for (;;) {
-        std::vector<std::shared_ptr<entry>> ended;
-        std::unique_lock lock(mutex_);
-        if (stopped_.wait_for(lock, std::chrono::milliseconds(200), [this] { return is_stopping_; })) return;
-        for (auto place = entries_.begin(); place != entries_.end();) {
-            entry& login = *place->second;
-            if (has_token_expired(login.proof.identity.expires_s)) login.terminate();
-            // A statement that runs may finish: it can be the one that changes the password.
-            if (login.client != nullptr && login.client->is_closed_by_peer()) login.session.cancel();
-            if (login.client != nullptr || is_valid(login)) {
-                ++place;
-            } else {
-                ended.push_back(std::move(place->second));
-                place = entries_.erase(place);
-            }
+    std::vector<std::shared_ptr<entry>> ended;
+    std::lock_guard const lock(mutex_);
+    if (is_stopping_) return;
+    for (auto place = entries_.begin(); place != entries_.end();) {
+        entry& login = *place->second;
+        if (has_token_expired(login.proof.identity.expires_s)) login.terminate();
+        // A statement that runs may finish: it can be the one that changes the password.
+        if (login.client != nullptr && login.client->is_closed_by_peer()) login.session.cancel();
+        if (login.client != nullptr || is_valid(login)) {
+            ++place;
+        } else {
+            ended.push_back(std::move(place->second));
+            place = entries_.erase(place);
         }
     }
 }

@@ -9,7 +9,7 @@
 
 #include <chrono>
 #include <exception>
-#include <optional>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -58,44 +58,46 @@ private:
     rebalancer rebalancer_;
 };
 
-}  // namespace
+/// The balancer's thread owns it, and calls it for each round.
+class balancing_loop {
+public:
+    static constexpr std::chrono::milliseconds busy_pause{20}, idle_pause{200};
 
-balancer::~balancer() {
-    {
-        std::lock_guard const hold(mutex_);
-        is_stopping_ = true;
-    }
-    wake_.notify_all();
-    thread_.join();
-}
+    explicit balancing_loop(instance::shared_state& shared) : shared_(shared) {}
 
-void balancer::run() {
-    constexpr std::chrono::milliseconds busy_pause{20}, idle_pause{200};
-    std::optional<balancing_term> term;
-    std::uint64_t epoch = 0;
-    std::string last_trouble;
-    int locked_rounds = 0;
-    for (auto pause = idle_pause;;) {
-        if (std::unique_lock hold(mutex_); wake_.wait_for(hold, pause, [&] { return is_stopping_; })) return;
-        pause = idle_pause;
-        if (std::uint64_t const now = shared_.shard->epoch(); std::exchange(epoch, now) != now) term.reset();
-        if (!shared_.replica->takes_writes() || shared_.shard->is_handing_over()) continue;
+    /// Returns the pause before the next round.
+    std::chrono::milliseconds operator()() {
+        if (std::uint64_t const now = shared_.shard->epoch(); std::exchange(epoch_, now) != now) term_.reset();
+        if (!shared_.replica->takes_writes() || shared_.shard->is_handing_over()) return idle_pause;
         try {
-            if (!term) term.emplace(shared_);
-            if (term->round()) pause = busy_pause;
-            last_trouble.clear();
-            locked_rounds = 0;
+            if (!term_) term_ = std::make_unique<balancing_term>(shared_);
+            bool const is_busy = term_->round();
+            last_trouble_.clear();
+            locked_rounds_ = 0;
+            return is_busy ? busy_pause : idle_pause;
         } catch (std::exception const& failure) {  // the next round begins with a new picture
             auto const* const refusal = dynamic_cast<error const*>(&failure);
             bool const is_locked = refusal && refusal->code == errc::lock_not_available;
-            if (is_locked && ++locked_rounds == std::chrono::seconds(10) / idle_pause)
+            if (is_locked && ++locked_rounds_ == std::chrono::seconds(10) / idle_pause)
                 shared_.replica->tell_trouble(
                     "cannot balance shards until an open or prepared transaction that has changed them ends");
             bool const is_usual = is_locked || !shared_.replica->takes_writes();
-            if (!is_usual && std::exchange(last_trouble, failure.what()) != failure.what())
-                shared_.replica->tell_trouble("cannot balance shards: " + last_trouble);
+            if (!is_usual && std::exchange(last_trouble_, failure.what()) != failure.what())
+                shared_.replica->tell_trouble("cannot balance shards: " + last_trouble_);
+            return idle_pause;
         }
     }
-}
+
+private:
+    instance::shared_state& shared_;
+    std::unique_ptr<balancing_term> term_;
+    std::uint64_t epoch_ = 0;
+    std::string last_trouble_;
+    int locked_rounds_ = 0;
+};
+
+}  // namespace
+
+balancer::balancer(instance::shared_state& shared) { task_.start(balancing_loop::idle_pause, balancing_loop(shared)); }
 
 }  // namespace phantomdb::sql

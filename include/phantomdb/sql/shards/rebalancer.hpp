@@ -4,13 +4,15 @@
 
 #include <phantomdb/cluster/goals.hpp>
 #include <phantomdb/cluster/groups/keys.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 
-#include <condition_variable>
+#include <chrono>
 #include <cstddef>
+#include <memory>
 #include <mutex>
 #include <optional>
-#include <thread>
+#include <string>
 
 namespace phantomdb::sql {
 
@@ -32,18 +34,18 @@ public:
 private:
     class worker;
 
-    /// Waits a little, and returns the state of the cluster, or nothing once the rebalancer stops.
-    std::optional<cluster::group_picture> next_picture(bool waits);
-    void run();
+    static constexpr std::chrono::milliseconds idle_pause{200};
+
+    /// Runs one round on the rebalancer's thread, and returns the pause before the next one.
+    std::chrono::milliseconds work(std::unique_ptr<worker>& state);
 
     instance::shared_state& shared_;
     std::mutex mutex_;
-    std::condition_variable wake_;
-    bool is_stopping_ = false;
     cluster::group_picture root_;
     std::size_t wanted_groups_ = 0;
     std::optional<cluster::group_id> retired_;
-    std::thread thread_;
+    std::string last_trouble_;  // Only the rebalancer's thread uses it.
+    env::repeating_task task_;
 };
 
 }  // namespace phantomdb::sql

@@ -88,8 +88,7 @@ private:
     }
 
     void require_term() const {
-        std::lock_guard const hold(owner_.mutex_);
-        if (owner_.is_stopping_ || epoch_ == 0 || shared_.shard->epoch() != epoch_)
+        if (owner_.task_.is_stopping() || epoch_ == 0 || shared_.shard->epoch() != epoch_)
             throw error(errc::admin_shutdown, "this node no longer leads");
     }
 
@@ -251,14 +250,7 @@ private:
     std::string step_text_;
 };
 
-rebalancer::~rebalancer() {
-    {
-        std::lock_guard const hold(mutex_);
-        is_stopping_ = true;
-    }
-    wake_.notify_all();
-    if (thread_.joinable()) thread_.join();
-}
+rebalancer::~rebalancer() { task_.stop(); }
 
 void rebalancer::round(cluster::group_picture const& root, group_placer& placer) {
     std::lock_guard const hold(mutex_);
@@ -267,30 +259,25 @@ void rebalancer::round(cluster::group_picture const& root, group_placer& placer)
     if (auto const group = std::exchange(retired_, std::nullopt)) placer.retire(*group);
     bool const may_have_work = shared_.replicated->groups().is_active() ||
                                root.members.size() > cluster::wanted_replicas(root.goals, root.members.size());
-    if (may_have_work && !thread_.joinable()) thread_ = std::thread([this] { run(); });
+    if (may_have_work)
+        task_.start(idle_pause, [this, state = std::unique_ptr<worker>()]() mutable { return work(state); });
 }
 
-std::optional<cluster::group_picture> rebalancer::next_picture(bool waits) {
+std::chrono::milliseconds rebalancer::work(std::unique_ptr<worker>& state) {
     std::unique_lock hold(mutex_);
-    if (waits) wake_.wait_for(hold, std::chrono::milliseconds(200), [&] { return is_stopping_; });
-    return is_stopping_ ? std::nullopt : std::optional(root_);
-}
-
-void rebalancer::run() {
-    std::optional<worker> state;
-    std::string last_trouble;
-    for (bool is_busy = false; auto const root = next_picture(!std::exchange(is_busy, false));) {
-        try {
-            if (!state) state.emplace(*this);
-            is_busy = !shared_.shard->is_handing_over() && state->round(*root);
-        } catch (std::exception const& failure) {
-            auto const* const refusal = dynamic_cast<error const*>(&failure);
-            bool const is_usual =
-                !shared_.replica->takes_writes() || (refusal != nullptr && refusal->code == errc::admin_shutdown);
-            if (!is_usual && std::exchange(last_trouble, failure.what()) != failure.what())
-                shared_.replica->tell_trouble("cannot rebalance the Raft groups: " + last_trouble);
-        }
+    cluster::group_picture const root = root_;
+    hold.unlock();
+    try {
+        if (!state) state = std::make_unique<worker>(*this);
+        if (!shared_.shard->is_handing_over() && state->round(root)) return std::chrono::milliseconds::zero();
+    } catch (std::exception const& failure) {
+        auto const* const refusal = dynamic_cast<error const*>(&failure);
+        bool const is_usual =
+            !shared_.replica->takes_writes() || (refusal != nullptr && refusal->code == errc::admin_shutdown);
+        if (!is_usual && std::exchange(last_trouble_, failure.what()) != failure.what())
+            shared_.replica->tell_trouble("cannot rebalance the Raft groups: " + last_trouble_);
     }
+    return idle_pause;
 }
 
 }  // namespace phantomdb::sql

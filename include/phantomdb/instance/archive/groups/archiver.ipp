@@ -6,13 +6,13 @@
 #include <phantomdb/cluster/incarnation.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 #include <phantomdb/instance/archive/groups/archiver.hpp>
 #include <phantomdb/instance/archive/groups/group_archive.hpp>
 #include <phantomdb/instance/archive/groups/marking_log.hpp>
 
 #include <algorithm>
 #include <chrono>
-#include <condition_variable>
 #include <future>
 #include <map>
 #include <mutex>
@@ -49,17 +49,10 @@ public:
         for (auto const until = std::chrono::steady_clock::now() + 2 * interval;
              identity().empty() && std::chrono::steady_clock::now() < until;)
             std::this_thread::sleep_for(interval / 100);
-        thread_ = std::thread([this] { run(); });
+        task_.start_with_last_round({}, [this](bool is_last) { return round(is_last); });
     }
 
-    void stop() {
-        {
-            std::lock_guard const hold(mutex_);
-            is_stopping_ = true;
-        }
-        stopping_.notify_one();
-        if (thread_.joinable()) thread_.join();
-    }
+    void stop() { task_.stop(); }
 
     archiver_status status() const {
         std::lock_guard const hold(mutex_);
@@ -78,18 +71,15 @@ private:
         unsigned stalled_rounds = 0;
     };
 
-    void run() {
-        for (bool is_last = false;;) {
-            try {
-                if (node_->is_active()) advance_time(is_last);
-                report(archive_groups(is_last));
-            } catch (std::exception const&) {  // There is no memory even to report. The next round tries again.
-                groups_.clear();
-            }
-            if (is_last) return groups_.clear();
-            std::unique_lock hold(mutex_);
-            is_last = stopping_.wait_for(hold, interval, [this] { return is_stopping_; });
+    std::chrono::milliseconds round(bool is_last) {
+        try {
+            if (node_->is_active()) advance_time(is_last);
+            report(archive_groups(is_last));
+        } catch (std::exception const&) {  // There is no memory even to report. The next round tries again.
+            groups_.clear();
         }
+        if (is_last) groups_.clear();
+        return interval;
     }
 
     /// Returns an empty string until the root group's leader has chosen one.
@@ -309,11 +299,9 @@ private:
     std::string last_failure_;
 
     mutable std::mutex mutex_;
-    std::condition_variable stopping_;
-    bool is_stopping_ = false;
     std::map<group_id, std::shared_ptr<std::atomic<storage::lsn_type>>> floors_;
     archiver_status status_;
-    std::thread thread_;
+    env::repeating_task task_;
 };
 
 std::unique_ptr<group_archiver> group_archiver::open(std::unique_ptr<group_archive> archive, cluster::replica& root,
