@@ -164,6 +164,7 @@
 #include <phantomdb/models/tree_model.ipp>
 #include <phantomdb/models/word_piece.ipp>
 #include <phantomdb/net/http_client.ipp>
+#include <phantomdb/net/plain_http.ipp>
 #include <phantomdb/net/tls_policy.ipp>
 #include <phantomdb/plan/fragments.ipp>
 #include <phantomdb/plan/optimizer.ipp>

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <phantomdb/env/address.hpp>
+#include <phantomdb/net/plain_http.hpp>
 #include <phantomdb/server/span_export.hpp>
 #include <phantomdb/sql/scram_verifier.hpp>
 
 #include <fmt/format.h>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
@@ -69,20 +69,15 @@ void send_spans(std::string_view endpoint, std::deque<sql::monitor::reported_run
         throw error(errc::invalid_parameter_value, "phantomdb.otlp_endpoint is not http://HOST[:PORT][/PATH]");
     std::string const body = otlp_request(runs);
 
-    boost::asio::ip::tcp::iostream collector;
-    collector.expires_after(std::chrono::seconds(2));
-    collector.connect(address->host, std::to_string(address->port));
-    collector << fmt::format(
-                     "POST {} HTTP/1.1\r\nHost: {}\r\nContent-Type: application/json\r\nContent-Length: "
-                     "{}\r\nConnection: close\r\n\r\n",
-                     path.size() > 1 ? path : "/v1/traces", host, body.size())
-              << body << std::flush;
-    int status = 0;
-    collector.ignore(16, ' ') >> status;
-    if (status / 100 == 2) return;
+    net::plain_response const response = net::send_plain_request({.server = *address,
+                                                                  .host_header = host,
+                                                                  .path = path.size() > 1 ? path : "/v1/traces",
+                                                                  .json_body = body,
+                                                                  .timeout = std::chrono::seconds(2)});
+    if (response.status / 100 == 2) return;
     throw error(errc::connection_failure,
                 fmt::format("the collector at {} did not take {} spans: {}", host, runs.size(),
-                            status != 0 ? "status " + std::to_string(status) : collector.error().message()));
+                            response.status != 0 ? "status " + std::to_string(response.status) : response.failure));
 }
 
 }  // namespace phantomdb::server
