@@ -54,8 +54,7 @@ class Counter:
 class CommitOutcomes(stage.Stage):
     def setUp(self) -> None:
         super().setUp()
-        settings = "--set", "phantomdb.on_follower=serve", "--set", "phantomdb.cluster_timeout=60000"
-        self.nodes = servers.cluster(PHANTOMD, self.folder, *settings)
+        self.nodes = servers.cluster(PHANTOMD, self.folder, "--set", "phantomdb.cluster_timeout=60000")
 
     def retry(self, text: str) -> None:
         """Runs `text` in one transaction. An election can interrupt it on a busy machine, so it must be idempotent."""
