@@ -62,7 +62,8 @@ protected:
         if (p.kind != operator_kind::common) p.rows = below;
         if (p.kind == operator_kind::filter) {
             double rows = static_cast<double>(below);
-            for (node c : out.view().list(p.filter)) rows *= selectivity(q, c);
+            plan_view const operators = out.view();
+            for (node c : operators.list(p.filter)) rows *= selectivity(q, c);
             p.rows = rows < 1 ? 1 : static_cast<std::int64_t>(rows);
             return out.add(p);
         }

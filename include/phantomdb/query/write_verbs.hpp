@@ -12,8 +12,9 @@ namespace phantomdb {
 
 namespace query {
 
-template <class Record>
-struct insertion : query_of<1, type_list<row_slot<Record, false>>, void> {};
+/// `Unit` gives the class the linkage of its base, without which g++ warns.
+template <class Record, class Unit = this_unit>
+struct insertion : query_of<1, type_list<row_slot<Record, false>>, void, Unit> {};
 
 template <std::size_t N, class Slots, class Selected, class Record>
 constexpr auto operator|(query_of<N, Slots, Selected> const& rows, insertion<Record> const& into) {

@@ -138,8 +138,9 @@ protected:
     /// Whether an expression would be movable but for scalar subqueries that have one value for the whole statement. A copy shares
     /// these until `compact` separates them.
     constexpr bool has_constant_subqueries(node number) const {
-        expression const& e = view().expressions[number];
-        if (is_volatile(view(), number)) return false;
+        query_view const ir = view();
+        expression const& e = ir.expressions[number];
+        if (is_volatile(ir, number)) return false;
         if (e.relation != none) {
             return e.kind == expression_kind::scalar_subquery && uses_of_relation(view(), e.relation).empty() &&
                    !has_effects(view(), e.relation);
