@@ -239,7 +239,7 @@ void change_rows(Work& work, Begin const& begin, Sink const& sink, Arguments con
         if (auto* const server = work.remote())
             return remote_queries<Work>::template run<Query>(*server, true, sink, arguments...);
     }
-    constexpr auto const& lowered = query::lowered<Query>;
+    static constexpr auto const& lowered = query::lowered<Query>;
     static constexpr query::relation change = lowered.ir.relations[static_cast<std::size_t>(lowered.change)];
     work.change(*lowered.tables[static_cast<std::size_t>(change.table)], [&](untyped_work::changes& changes) {
         begin();

@@ -80,7 +80,7 @@ private:
 template <auto const& Query, class... Arguments>
 void run_watched(untyped_work& work, exec::typed_watch& watch, Arguments const&... arguments) {
     using scope = exec::watched_scope<query_scope_of<Query>>;
-    constexpr auto const& lowered = query::lowered<Query>;
+    static constexpr auto const& lowered = query::lowered<Query>;
     static_cast<void>(work.directory());  // It throws for a server, whose operators cannot be observed.
     auto const drop = [](auto const&) { return exec::flow_signal::more; };
     std::array<schema::table_layout const*, lowered.tables.size()> layouts{};

@@ -140,7 +140,7 @@ inline constexpr auto problem_of_call = make_sentence([] {
 
 template <class Scope, node E, class... Ts>
 auto call_function(call_context& context, Ts const&... values) {
-    constexpr auto const& e = expression_at<Scope, E>;
+    static constexpr auto const& e = expression_at<Scope, E>;
     static_assert(say<problem_of_call<e.function>>::done);
     constexpr auto function = typed_call<e.function>;
     constexpr bool strict = signature_of(e.function).is_strict();
@@ -168,7 +168,7 @@ auto call_function(call_context& context, Ts const&... values) {
 
 template <class Scope, node E, class T>
 auto cast_value(call_context& context, T const& v) {
-    constexpr auto const& e = expression_at<Scope, E>;
+    static constexpr auto const& e = expression_at<Scope, E>;
     constexpr sql_type from = expression_at<Scope, argument_at<Scope, E, 0>>.type;
     constexpr sql_type to = e.type;
     using To = physical_type<to.id>;
@@ -288,7 +288,7 @@ auto literal_value() {
 template <class Scope, node E, class Context, class Row>
 auto evaluate(Context& context, Row const& row) {
     using query::expression_kind;
-    constexpr auto const& e = detail::expression_at<Scope, E>;
+    static constexpr auto const& e = detail::expression_at<Scope, E>;
     if constexpr (e.kind == expression_kind::column) {
         if constexpr (Row::template has<e.source>) return row.template get<e.source, e.column>();
         else return context.outer.template get<e.source, e.column>();

@@ -137,7 +137,7 @@ inline constexpr bool masks_its_scan = [] {
 
 template <class Scope, node N, class Context>
 auto make_join(Context& context) {
-    constexpr auto const& p = plan_at<Scope, N>;
+    static constexpr auto const& p = plan_at<Scope, N>;
     constexpr bool narrows = can_narrow<Scope, p.right>;
     auto const build_side = [&] {
         if constexpr (narrows)
@@ -179,7 +179,7 @@ auto make_join(Context& context) {
 template <class Scope, node N, bool IsBare, class Context>
 auto make_operator(Context& context) {
     using plan::operator_kind;
-    constexpr auto const& p = plan_at<Scope, N>;
+    static constexpr auto const& p = plan_at<Scope, N>;
     if constexpr (!IsBare && must_copy_vector_rows<Scope, N>()) {
         using bare = decltype(make_operator<Scope, N, true>(context));
         return narrowing<Scope, bare>{make_operator<Scope, N, true>(context)};

@@ -81,7 +81,7 @@ struct scan_start : typed_bounds<Scope, N> {
 /// Calls `use` with each distinct value that the `any_of` of a scan lists for a row, until it answers stop.
 template <class Scope, node N, class Context, class Row, class Use>
 flow_signal for_each_listed_key(Context& context, Row const& row, Use const& use) {
-    constexpr auto const& p = plan_at<Scope, N>;
+    static constexpr auto const& p = plan_at<Scope, N>;
     constexpr auto listed = [] {
         return plan::listed_values(Scope::query.view(), p.any_of, relation_at<Scope, p.relation>.source);
     };
