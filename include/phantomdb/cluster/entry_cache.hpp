@@ -21,7 +21,7 @@ public:
 
     explicit entry_cache(std::uint64_t most_bytes) : most_bytes_(most_bytes) {}
 
-    std::deque<slot> const& slots() const { return slots_; }
+    std::deque<slot> const& cached() const { return slots_; }
     slot const& at(raft::log_index index) const { return slots_[index - slots_.front().entry.index]; }
 
     /// Replaces the entries from that index on. Returns false if this leaves a gap.

@@ -93,7 +93,7 @@ public:
             throw;
         }
         if (first == 0) begin_at_the_beginning();
-        has_gap |= !cache_.slots().empty() && cache_.slots().front().entry.index != first_index();
+        has_gap |= !cache_.cached().empty() && cache_.cached().front().entry.index != first_index();
         if (has_gap || (begin_place == 0 && first > 1)) throw_damaged("Changes are missing from its beginning.");
         if (state_.commit > last_index()) throw_damaged("It ends before what it knows to be committed.");
         if (begin_place != 0) log_->truncate(needed_from(begin_place));
@@ -105,7 +105,7 @@ public:
     // ---- raft::log_view ----
 
     raft::log_index first_index() const { return before_.index + 1; }
-    raft::log_index last_index() const { return before_.index + cache_.slots().size(); }
+    raft::log_index last_index() const { return before_.index + cache_.cached().size(); }
     std::optional<raft::term_number> term(raft::log_index index) const {
         if (index < before_.index || index > last_index()) return std::nullopt;
         return index == before_.index ? before_.term : cache_.at(index).entry.term;
@@ -264,7 +264,7 @@ private:
     }
 
     storage::lsn_type needed_from(storage::lsn_type begin_place) const {
-        return cache_.slots().empty() ? begin_place : std::min(begin_place, cache_.slots().front().place);
+        return cache_.cached().empty() ? begin_place : std::min(begin_place, cache_.cached().front().place);
     }
 
     [[noreturn]] void throw_damaged(std::string const& how) const {

@@ -31,7 +31,7 @@ struct key_slot {
 };
 
 /// Returns an envelope that each of the slots opens.
-std::string wrap(std::span<key_slot const> slots, secret const& content);
+std::string wrap(std::span<key_slot const> key_slots, secret const& content);
 bool is_intact_envelope(std::string_view envelope);
 
 /// A `shared_ptr` owns it. Any thread may call it.

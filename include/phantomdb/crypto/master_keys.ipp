@@ -59,15 +59,15 @@ std::vector<std::pair<std::string_view, std::string_view>> slots_in(std::string_
     }
     envelope.remove_prefix(envelope_head.size());
     envelope.remove_suffix(sizeof(std::uint32_t));
-    std::vector<std::pair<std::string_view, std::string_view>> slots;
+    std::vector<std::pair<std::string_view, std::string_view>> key_slots;
     do {
-        auto& [label, content] = slots.emplace_back();
-        if (slots.size() > 2 || !codec::take_bytes(envelope, label) || !codec::take_bytes(envelope, content) ||
+        auto& [label, content] = key_slots.emplace_back();
+        if (key_slots.size() > 2 || !codec::take_bytes(envelope, label) || !codec::take_bytes(envelope, content) ||
             label.size() < key_slot::name_offset || !is_key_name(label.substr(key_slot::name_offset)) ||
             content.size() < key_bytes + env::seal_bytes)
             throw damaged_keys(owner);
     } while (!envelope.empty());
-    return slots;
+    return key_slots;
 }
 
 secret open_slot(std::string_view label, secret const& key, std::string_view sealed, std::string const& owner) {
@@ -96,9 +96,9 @@ std::shared_ptr<key_source const> file_source(std::string path, bool has_passphr
 
 }  // namespace
 
-std::string wrap(std::span<key_slot const> slots, secret const& content) {
+std::string wrap(std::span<key_slot const> key_slots, secret const& content) {
     std::string envelope(envelope_head);
-    for (key_slot const& slot : slots) {
+    for (key_slot const& slot : key_slots) {
         secret sealed = content;
         append(sealed, codec::random_bytes(env::seal_bytes));  // The nonce is random, and the tag replaces the rest.
         gcm_cipher().encrypt(slot.key.data(), slot.label, {sealed.data(), content.size()}, &sealed[content.size()]);
@@ -158,21 +158,21 @@ key_slot master_keys::make_slot(std::string const& name, key_slot const* earlier
 }
 
 secret master_keys::unwrap(std::string_view envelope, std::string const& owner) const {
-    auto const slots = slots_in(envelope, owner);
-    for (auto const& [label, content] : slots) {
+    auto const key_slots = slots_in(envelope, owner);
+    for (auto const& [label, content] : key_slots) {
         std::lock_guard const hold(mutex_);
         if (auto const known = known_.find(label); known != known_.end())
             return open_slot(label, known->second, content, owner);
     }
     std::exception_ptr fetch_failure;
-    for (auto const& [label, content] : slots) {
+    for (auto const& [label, content] : key_slots) {
         if (label.front() != kind_) continue;
         std::string const name(label.substr(key_slot::name_offset));
         std::vector<secret> candidates;
         try {
             candidates = fetch(name);
         } catch (error const&) {  // The source may still have the recovery key.
-            if (label == slots.front().first) fetch_failure = std::current_exception();
+            if (label == key_slots.front().first) fetch_failure = std::current_exception();
         }
         for (secret const& master : candidates) {
             key_slot const slot = derive_slot(master, label.substr(1, key_bytes), name);
@@ -182,7 +182,7 @@ secret master_keys::unwrap(std::string_view envelope, std::string const& owner) 
         }
     }
     if (fetch_failure) std::rethrow_exception(fetch_failure);
-    std::string_view const label = slots.front().first;
+    std::string_view const label = key_slots.front().first;
     throw error(errc::invalid_password, "wrong key for \"" + owner + '"')
         .with_detail("It needs " +
                      (label.front() == 'p' ? "a passphrase"

@@ -87,7 +87,7 @@ public:
 
 private:
     struct contents {
-        std::vector<key_slot> slots;  // The second one is for the recovery key.
+        std::vector<key_slot> key_slots;  // The second one is for the recovery key.
         secret keys;
         std::uint32_t first_in_memory = 1, first_stored = 1, first_wanted = 1;
 

@@ -11,7 +11,8 @@ namespace phantomdb::crypto {
 
 stored_ring::stored_ring(std::shared_ptr<key_source const> source, ring_files files, std::uint64_t bytes_per_key)
     : source_(std::move(source)), files_(std::move(files)), bytes_per_key_(bytes_per_key) {
-    if (!load()) change([&](contents& next) { next.slots.push_back(master_keys::of(*source_).make_slot("default")); });
+    if (!load())
+        change([&](contents& next) { next.key_slots.push_back(master_keys::of(*source_).make_slot("default")); });
 }
 
 /// The first file is written first, so the copy counts only if that is damaged or missing.
@@ -33,7 +34,7 @@ bool stored_ring::load() {
     loaded.first_in_memory = loaded.first_stored = take_number();
     loaded.first_wanted = take_number();
     for (std::uint32_t count = take_number(); count > 0; --count)
-        loaded.slots.push_back({std::string(take(take_number())), secret_of(take(key_bytes))});
+        loaded.key_slots.push_back({std::string(take(take_number())), secret_of(take(key_bytes))});
     loaded.keys = secret_of(rest);
     contents_ = std::move(loaded);
     return true;
@@ -50,14 +51,14 @@ void stored_ring::change(function_ref<void(contents&)> edit) {
     };
     append_number(next.first_stored);
     append_number(next.first_wanted);
-    append_number(next.slots.size());
-    for (key_slot const& slot : next.slots) {
+    append_number(next.key_slots.size());
+    for (key_slot const& slot : next.key_slots) {
         append_number(slot.label.size());
         append(content, slot.label);
         append(content, view_of(slot.key));
     }
     append(content, {next.key(next.first_stored), next.key(next.end())});
-    std::string const envelope = wrap(next.slots, content);
+    std::string const envelope = wrap(next.key_slots, content);
     for (std::string_view const name : {env::key_file_name, env::key_copy_name}) files_.write(name, envelope);
     contents_ = std::move(next);
 }
@@ -105,19 +106,19 @@ std::shared_ptr<env::sealer> stored_ring::new_file_key(std::string* envelope) {
 
 std::string stored_ring::wrap_secret(secret const& content) const {
     std::shared_lock const reading(mutex_);
-    return wrap(contents_.slots, content);
+    return wrap(contents_.key_slots, content);
 }
 
 std::string stored_ring::slot_labels() const {
     std::shared_lock const reading(mutex_);
     std::string labels;
-    for (key_slot const& slot : contents_.slots) labels += slot.label;
+    for (key_slot const& slot : contents_.key_slots) labels += slot.label;
     return labels;
 }
 
 bool stored_ring::rotate_master_key(std::string const& name) {
     std::shared_lock reading(mutex_);
-    key_slot const earlier = contents_.slots.front();
+    key_slot const earlier = contents_.key_slots.front();
     reading.unlock();  // The source may take long.
     key_slot const slot = master_keys::of(*source_).make_slot(name.empty() ? earlier.name() : name, &earlier);
     if (slot.key == earlier.key) {
@@ -126,9 +127,9 @@ bool stored_ring::rotate_master_key(std::string const& name) {
     }
     std::lock_guard const writing(mutex_);
     sealed_bytes_ = bytes_per_key_;  // Later writes use a key that the earlier master key never wrapped.
-    bool const had_recovery_key = contents_.slots.size() > 1;
+    bool const had_recovery_key = contents_.key_slots.size() > 1;
     try {
-        change([&](contents& next) { next.slots = {slot}; });
+        change([&](contents& next) { next.key_slots = {slot}; });
     } catch (error& failure) {
         failure.hint = "The directory may now need either key. Keep both until a rotation has succeeded.";
         throw;
@@ -139,11 +140,11 @@ bool stored_ring::rotate_master_key(std::string const& name) {
 void stored_ring::set_recovery_key(key_source const& recovery) {
     key_slot const slot = master_keys::of(recovery).make_slot("recovery");
     std::lock_guard const writing(mutex_);
-    if (contents_.slots.size() > 1) {  // The earlier recovery key would reveal the master slot.
+    if (contents_.key_slots.size() > 1) {  // The earlier recovery key would reveal the master slot.
         throw error(errc::object_not_in_prerequisite_state, "the directory already has a recovery key")
             .with_hint("Rotate the master key first, which removes it.");
     }
-    change([&](contents& next) { next.slots = {next.slots.front(), slot}; });
+    change([&](contents& next) { next.key_slots = {next.key_slots.front(), slot}; });
 }
 
 std::uint32_t stored_ring::begin_rotation() {

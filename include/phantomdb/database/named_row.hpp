@@ -79,7 +79,7 @@ auto tuple_of_fields() {
     if constexpr (!compiled::whole_rows) {
         return std::type_identity<Row>{};
     } else {
-        static_assert(compiled::slots::size == 1, "phantomdb: a join needs a select to have named rows");
+        static_assert(compiled::slot_types::size == 1, "phantomdb: a join needs a select to have named rows");
         return []<class... Columns>(type_list<Columns...>) {
             return std::type_identity<std::tuple<Columns...>>{};
         }(typename query::detail::column_types<Row>::type{});

@@ -157,7 +157,7 @@ template <auto const& Query, class Target, class Row>
 Target read_row(Row const& row) {
     using compiled = query::compiled<Query>;
     constexpr query::node source = compiled::value.result;
-    if constexpr (compiled::whole_rows && compiled::slots::size > 1) {
+    if constexpr (compiled::whole_rows && compiled::slot_types::size > 1) {
         return read_parts<source, 0, Target, true>(row);
     } else if constexpr (!compiled::whole_rows && compiled::value.is_basic &&
                          compiled::selects_values) {  // It compiles sooner.

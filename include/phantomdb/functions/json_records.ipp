@@ -69,7 +69,7 @@ public:
     /// Borrowed from the reader.
     std::string_view read_one() { return record(json_slice(text_), type_, base_); }
 
-    void read_each(row_emitter const& emit) {
+    void read_each(row_emitter const& on_row) {
         json_slice const list(text_);
         if (!list.is_array()) {
             throw error(errc::invalid_parameter_value, "cannot call " + function_ + " on " +
@@ -82,7 +82,7 @@ public:
                 throw error(errc::invalid_parameter_value, "argument of " + function_ + " must be an array of objects");
             memory_.reset();
             nullable_datum const cell{datum{record(object, type_, base_)}};
-            return emit({&cell, 1});
+            return on_row({&cell, 1});
         });
     }
 
@@ -158,9 +158,9 @@ nullable_datum json_populate_record(call_context& context, call_arguments const&
 
 namespace phantomdb::exec::rows {
 
-void json_populate_recordset(call_context& context, call_arguments const& in, row_emitter const& emit) {
+void json_populate_recordset(call_context& context, call_arguments const& in, row_emitter const& on_row) {
     functions::detail::json_record_reader reader(context, in, "_populate_recordset");
-    if (!in[1].null) reader.read_each(emit);
+    if (!in[1].null) reader.read_each(on_row);
 }
 
 }  // namespace phantomdb::exec::rows

@@ -528,8 +528,9 @@ inline std::string print_numeric(numeric value, number_template const& form) {
 template <int Digits>
 std::string print_double(double value, number_template form) {
     if (form.is_roman()) {
-        bool small = std::fabs(value) < 100000;
-        return roman_number(small ? static_cast<std::int64_t>(std::rint(value)) : 0, form.roman_lower_, form.fills());
+        bool is_small = std::fabs(value) < 100000;
+        return roman_number(is_small ? static_cast<std::int64_t>(std::rint(value)) : 0, form.roman_lower_,
+                            form.fills());
     }
     char text[512];
     if (form.is_scientific()) {

@@ -52,8 +52,8 @@ inline constexpr auto percentiles_disc = &percentile_disc, percentiles_cont = &p
 namespace phantomdb::exec::rows {
 
 /// (a record of NULLs with the columns' names and types, a `function_id`, its arguments…): each row of that function as one record.
-void records_of_call(call_context& context, call_arguments const& in, row_emitter const& emit);
-void json_populate_recordset(call_context& context, call_arguments const& in, row_emitter const& emit);
+void records_of_call(call_context& context, call_arguments const& in, row_emitter const& on_row);
+void json_populate_recordset(call_context& context, call_arguments const& in, row_emitter const& on_row);
 inline constexpr row_function jsonb_populate_recordset = &json_populate_recordset;
 
 }  // namespace phantomdb::exec::rows

@@ -24,9 +24,9 @@ public:
     /// The result of one of PHANTOMDB_SYSTEM_FUNCTIONS. Text in it lives in `context.memory` or longer.
     virtual nullable_datum ask(function_id which, call_context& context, std::span<nullable_datum const> arguments) = 0;
 
-    /// Calls `emit` with each row of phantomdb_check, until it answers that no more are wanted.
+    /// Calls `on_row` with each row of phantomdb_check, until it answers that no more are wanted.
     virtual void check_database(call_context& context,
-                                std::function<bool(std::span<nullable_datum const>)> const& emit) = 0;
+                                std::function<bool(std::span<nullable_datum const>)> const& on_row) = 0;
     /// The same for the rows of a routine, with the arguments of `function_id::routine_rows`.
     virtual void routine_rows(std::span<nullable_datum const>,
                               std::function<bool(std::span<nullable_datum const>)> const&) {

@@ -18,7 +18,7 @@ namespace query::detail {
 
 template <dsl_query Query>
 constexpr auto nested(bool is_many, Query const& rows) {
-    return as_expression_of<nested_of<typename Query::slots, typename Query::selected>>(
+    return as_expression_of<nested_of<typename Query::slot_types, typename Query::selected>>(
         combine(term_of(term_kind::nested, {}, is_many), rows));
 }
 

@@ -111,7 +111,7 @@ struct compiled {
 
     static constexpr auto const& value = lowered<Query>;
     using query = std::remove_cvref_t<decltype(Query)>;
-    using slots = typename query::slots;
+    using slot_types = typename query::slot_types;
     using selected = typename query::selected;
 
     /// Whether rows are the tables' structs, as nothing was selected.
@@ -130,8 +130,8 @@ struct compiled {
 
     /// What a row of the result is: a tuple of the selected values, or the tables' structs.
     template <bool IsStrict>
-    using row_in =
-        typename detail::row_type<lowered_ir<Query>, width == 0 ? none : value.result, slots, selected, IsStrict>::type;
+    using row_in = typename detail::row_type<lowered_ir<Query>, width == 0 ? none : value.result, slot_types, selected,
+                                             IsStrict>::type;
     using row = row_in<false>;
 };
 

@@ -27,7 +27,7 @@ struct row_slot {
 /// where nothing was selected yet (then rows are the tables' structs).
 template <std::size_t N, class Slots, class Selected, class = this_unit>
 struct query_of : fragment<N> {
-    using slots = Slots;
+    using slot_types = Slots;
     using selected = Selected;
 };
 
@@ -41,7 +41,7 @@ std::false_type is_query(void const*);
 
 struct keeps {
     template <class Slots, class Selected>
-    using slots = Slots;
+    using slot_types = Slots;
     template <class Slots, class Selected>
     using selected = Selected;
 };
@@ -57,7 +57,7 @@ struct joins {
         using type = type_list<row_slot<typename Slots::record, Slots::optional || left>..., row_slot<Record, right>>;
     };
     template <class Slots, class Selected>
-    using slots = typename all_optional<Slots>::type;
+    using slot_types = typename all_optional<Slots>::type;
     template <class Slots, class Selected>
     using selected = Selected;
 };
@@ -65,7 +65,7 @@ struct joins {
 template <class... Types>
 struct selects {
     template <class Slots, class Selected>
-    using slots = Slots;
+    using slot_types = Slots;
     template <class Slots, class Selected>
     using selected = type_list<Types...>;
 };
@@ -87,7 +87,7 @@ struct verb : fragment<N> {
 
 template <std::size_t N, class Slots, class Selected, std::size_t M, class Change>
 constexpr auto operator|(query_of<N, Slots, Selected> const& query, verb<M, Change> const& next) {
-    query_of<N + M, typename Change::template slots<Slots, Selected>,
+    query_of<N + M, typename Change::template slot_types<Slots, Selected>,
              typename Change::template selected<Slots, Selected>>
         made;
     for (std::size_t i = 0; i < N; ++i) made.terms[i] = query.terms[i];
@@ -425,8 +425,9 @@ constexpr auto set_operation(set_kind kind, bool all, Left const& left, Right co
     term root = term_of(term_kind::set_operation, {}, all);
     root.ordinal = static_cast<std::int16_t>(kind);
     auto terms = combine(root, left, right);
-    using columns = typename united<typename selection<typename Left::slots, typename Left::selected>::type,
-                                    typename selection<typename Right::slots, typename Right::selected>::type>::type;
+    using columns =
+        typename united<typename selection<typename Left::slot_types, typename Left::selected>::type,
+                        typename selection<typename Right::slot_types, typename Right::selected>::type>::type;
     return query_of<terms.count, type_list<>, columns>{terms};
 }
 }  // namespace query::detail

@@ -59,7 +59,7 @@ struct listener::state {
     std::filesystem::path socket_path;
     std::vector<std::string> addresses;
     int port = 5432;
-    asio::signal_set signals{loop};
+    asio::signal_set handled_signals{loop};
     asio::steady_timer sweep{loop}, stop_deadline{loop};
     bool was_leaderless = false;  ///< at the last sweep
     std::chrono::seconds leaderless_for{0};
@@ -258,7 +258,7 @@ struct listener::state {
     }
 
     void await_signal() {
-        signals.async_wait([this](error_code cancelled, int signal) {
+        handled_signals.async_wait([this](error_code cancelled, int signal) {
             if (cancelled) return;
             env::is_reload_signal(signal) ? reload() : drain();
             await_signal();
@@ -316,7 +316,7 @@ listener::listener(server_context& context, listener_options options) : state_(n
     if (state_->addresses.empty()) throw error(errc::invalid_parameter_value, "there is no address to listen on");
     if (!state_->options.heeds_signals) return;
     // Now, not in `run`: whoever is told that the server is ready may stop it at once.
-    for (int const signal : env::server_signals) state_->signals.add(signal);
+    for (int const signal : env::server_signals) state_->handled_signals.add(signal);
 }
 
 listener::~listener() {

@@ -157,7 +157,7 @@ sql_rows ask_composed(untyped_work& work, array_view<query::term> terms, Argumen
 /// What `run(query, arguments…)` does: rows as of `run<query>(arguments…)`. A query that changes rows gives the changed ones.
 template <query::dsl_query Query, class... Arguments>
 auto run_composed(untyped_work& work, Query const& query, Arguments const&... arguments) {
-    using row = typename detail::composed_row<typename Query::slots, typename Query::selected>::type;
+    using row = typename detail::composed_row<typename Query::slot_types, typename Query::selected>::type;
     std::vector<row> made;
     for (sql_row const one : detail::ask_composed(work, query.terms, arguments...)) {
         if constexpr (is_record<row>) {

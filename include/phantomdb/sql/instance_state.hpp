@@ -114,7 +114,7 @@ struct instance::shared_state {
     usage_statistics usage;
     table_statistics statistics;
     notification_hub notifications;
-    slot_registry slots;
+    slot_registry replication_slots;
     slot_registry origins;  ///< It has the holders of replication origins, by their keys.
     snapshot_registry exports;
     std::shared_ptr<saga_service> sagas;  ///< ends first: its workers have sessions

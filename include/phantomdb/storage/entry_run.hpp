@@ -61,7 +61,7 @@ public:
     entry_run(tree_node const& leaf, unsigned first, unsigned end, void const* cursor, find_outside outside)
         : size_(end - first) {
         begin_.leaf_ = &leaf;
-        begin_.at_ = reinterpret_cast<char const*>(leaf.slots() + first);
+        begin_.at_ = reinterpret_cast<char const*>(leaf.slot_array() + first);
         begin_.step_ = sizeof(tree_node::slot);
         begin_.cursor_ = cursor;
         begin_.outside_ = outside;

@@ -109,27 +109,27 @@ public:
         birth = own_birth;
     }
 
-    slot* slots() { return reinterpret_cast<slot*>(this + 1); }
-    slot const* slots() const { return reinterpret_cast<slot const*>(this + 1); }
+    slot* slot_array() { return reinterpret_cast<slot*>(this + 1); }
+    slot const* slot_array() const { return reinterpret_cast<slot const*>(this + 1); }
     unsigned first_compared() const { return level > 0 ? 1 : 0; }
 
-    char* record(unsigned i) { return reinterpret_cast<char*>(this) + slots()[i].offset; }
+    char* record(unsigned i) { return reinterpret_cast<char*>(this) + slot_array()[i].offset; }
     char const* record(slot const& at) const { return reinterpret_cast<char const*>(this) + at.offset; }
-    char const* record(unsigned i) const { return record(slots()[i]); }
+    char const* record(unsigned i) const { return record(slot_array()[i]); }
     std::string_view key(slot const& at) const { return {record(at) + record_overhead, at.key_length}; }
-    std::string_view key(unsigned i) const { return key(slots()[i]); }
+    std::string_view key(unsigned i) const { return key(slot_array()[i]); }
     std::uint64_t word(unsigned i) const { return load<std::uint64_t>(record(i)); }
     std::uint32_t length(unsigned i) const { return load<std::uint32_t>(record(i) + 8); }
 
     /// Leaf: whether the payload of entry i is a reference to its value.
     bool is_outside(slot const& at) const { return (load<std::uint32_t>(record(at) + 8) & outside_flag) != 0; }
-    bool is_outside(unsigned i) const { return is_outside(slots()[i]); }
+    bool is_outside(unsigned i) const { return is_outside(slot_array()[i]); }
     /// Leaf: the value of entry i, or the reference to it.
     std::string_view payload(slot const& at) const {
         return {record(at) + record_overhead + at.key_length, load<std::uint32_t>(record(at) + 8) & ~outside_flag};
     }
     [[gnu::always_inline]] std::string_view payload(unsigned i) const {
-        return {record(i) + record_overhead + slots()[i].key_length, payload_size(i)};
+        return {record(i) + record_overhead + slot_array()[i].key_length, payload_size(i)};
     }
     /// Inner: child i; the keys below it; whether one of them may have its value outside.
     std::uint64_t child(unsigned i) const { return word(i); }
@@ -159,12 +159,12 @@ public:
         }
         std::uint32_t const head = head_of(key);
         unsigned low = first_head(head);
-        if (low == count || slots()[low].head != head) return {low, false};
+        if (low == count || slot_array()[low].head != head) return {low, false};
         unsigned high = low + 1;
-        if (high < count && slots()[high].head == head) {
-            slot const* const end = std::upper_bound(slots() + high, slots() + count, head,
+        if (high < count && slot_array()[high].head == head) {
+            slot const* const end = std::upper_bound(slot_array() + high, slot_array() + count, head,
                                                      [](std::uint32_t h, slot const& s) { return h < s.head; });
-            high = static_cast<unsigned>(end - slots());
+            high = static_cast<unsigned>(end - slot_array());
         }
         while (low < high) {
             unsigned const middle = (low + high) / 2;
@@ -208,7 +208,7 @@ public:
     }
     unsigned find_from(unsigned i, std::string_view key) const {
         std::uint32_t const head = head_of(key);
-        for (; i < count && slots()[i].head == head; ++i) {
+        for (; i < count && slot_array()[i].head == head; ++i) {
             if (equal_bytes(this->key(i), key)) return i;
         }
         return count;
@@ -224,7 +224,7 @@ public:
         std::array<unsigned, Most> left;
         unsigned most = 0;
         for (std::size_t i = 0; i < nodes.size(); ++i) {
-            base[i] = nodes[i]->slots();
+            base[i] = nodes[i]->slot_array();
             left[i] = nodes[i]->count;
             head[i] = nodes[i]->head_of(keys[i]);
             most = std::max(most, left[i]);
@@ -241,7 +241,7 @@ public:
         }
         for (std::size_t i = 0; i < nodes.size(); ++i) {
             if (left[i] > 0 && base[i]->head < head[i]) ++base[i];
-            out[i] = static_cast<unsigned>(base[i] - nodes[i]->slots());
+            out[i] = static_cast<unsigned>(base[i] - nodes[i]->slot_array());
             if (out[i] < nodes[i]->count) __builtin_prefetch(nodes[i]->record(out[i]));
         }
     }
@@ -262,7 +262,7 @@ public:
     unsigned child_index(std::string_view key, unsigned first) const {
         bool const has_prefix =
             prefix <= sizeof prefix_copy && key.size() >= prefix && compare_bytes(key.data(), prefix_copy, prefix) == 0;
-        bool const is_tie = first < count && slots()[first].head == head_of(key);
+        bool const is_tie = first < count && slot_array()[first].head == head_of(key);
         return !has_prefix || is_tie || first == 0 ? child_index(key) : first - 1;
     }
 
@@ -278,9 +278,9 @@ public:
         PHANTOMDB_HOT_ASSERT(heap - (sizeof(tree_node) + count * sizeof(slot)) >= need(key.size(), payload.size()));
         PHANTOMDB_HOT_ASSERT(level == 0 || i > 0 || count == 0);
         appended = i == count ? 1 : 0;
-        std::memmove(static_cast<void*>(slots() + i + 1), slots() + i, (count - i) * sizeof(slot));
+        std::memmove(static_cast<void*>(slot_array() + i + 1), slot_array() + i, (count - i) * sizeof(slot));
         ++count;
-        slots()[i] = {0, write_record(key, word, length, payload), static_cast<std::uint16_t>(key.size())};
+        slot_array()[i] = {0, write_record(key, word, length, payload), static_cast<std::uint16_t>(key.size())};
         adopt_key(i);
     }
 
@@ -290,12 +290,12 @@ public:
         if (payload.size() <= old_size) {
             store(record(i), word);
             store(record(i) + 8, length);
-            char* const at = record(i) + record_overhead + slots()[i].key_length;
+            char* const at = record(i) + record_overhead + slot_array()[i].key_length;
             if (!payload.empty()) std::memcpy(at, payload.data(), payload.size());
             garbage += static_cast<std::uint32_t>(old_size - payload.size());
             return true;
         }
-        std::size_t const key_length = slots()[i].key_length;
+        std::size_t const key_length = slot_array()[i].key_length;
         std::size_t const old_record = record_overhead + key_length + old_size;
         std::size_t const new_record = record_overhead + key_length + payload.size();
         if (used() - old_record + new_record > capacity) return false;
@@ -306,17 +306,17 @@ public:
         }
         std::uint16_t const offset = write_record(key(i), word, length, payload);
         garbage += static_cast<std::uint32_t>(old_record);
-        slots()[i].offset = offset;
+        slot_array()[i].offset = offset;
         return true;
     }
 
     void erase(unsigned i) {
-        garbage += static_cast<std::uint32_t>(record_overhead + slots()[i].key_length + payload_size(i));
-        std::memmove(static_cast<void*>(slots() + i), slots() + i + 1, (count - i - 1) * sizeof(slot));
+        garbage += static_cast<std::uint32_t>(record_overhead + slot_array()[i].key_length + payload_size(i));
+        std::memmove(static_cast<void*>(slot_array() + i), slot_array() + i + 1, (count - i - 1) * sizeof(slot));
         --count;
         if (level > 0 && i == 0 && count > 0) {  // nobody looks at the key of slot 0
-            garbage += slots()[0].key_length;
-            slots()[0].key_length = 0;
+            garbage += slot_array()[0].key_length;
+            slot_array()[0].key_length = 0;
         }
     }
 
@@ -336,7 +336,7 @@ public:
     }
 
     /// Bytes of slot i's record and slot.
-    std::size_t weight(unsigned i) const { return need(slots()[i].key_length, payload_size(i)); }
+    std::size_t weight(unsigned i) const { return need(slot_array()[i].key_length, payload_size(i)); }
 
 private:
     template <class T>
@@ -357,14 +357,14 @@ private:
 
     /// The first compared slot whose head is not below `head`; there is at least one. Without branches.
     unsigned first_head(std::uint32_t head) const {
-        slot const* base = slots() + first_compared();
+        slot const* base = slot_array() + first_compared();
         for (unsigned n = count - first_compared(); n > 1;) {
             unsigned const half = n / 2;
             base += half_if(base[half - 1].head < head, half);
             n -= half;
         }
         base += base->head < head;
-        return static_cast<unsigned>(base - slots());
+        return static_cast<unsigned>(base - slot_array());
     }
 
     std::uint16_t write_record(std::string_view key, std::uint64_t word, std::uint32_t length,
@@ -383,14 +383,14 @@ private:
         unsigned const from = first_compared();
         if (count <= from) return;
         if (count == from + 1u) {
-            set_prefix(slots()[from].key_length);
+            set_prefix(slot_array()[from].key_length);
         } else {
             unsigned const other = i == from ? from + 1 : from;
             std::string_view const added = key(i);
             char const* const common = prefix <= sizeof prefix_copy ? prefix_copy : key(other).data();
             if (added.size() < prefix || compare_bytes(added.data(), common, prefix) != 0) return measure();
         }
-        slots()[i].head = head_of(key(i));
+        slot_array()[i].head = head_of(key(i));
     }
 
     void set_prefix(std::size_t length) {
@@ -402,7 +402,7 @@ private:
     void measure() {
         unsigned const from = first_compared();
         set_prefix(count > from ? common_prefix(key(from), key(count - 1u)) : 0);
-        for (unsigned i = 0; i < count; ++i) slots()[i].head = head_of(key(i));
+        for (unsigned i = 0; i < count; ++i) slot_array()[i].head = head_of(key(i));
     }
 
     /// Moves all records together in key order, so that a scan reads on through memory.
@@ -413,12 +413,12 @@ private:
         heap = capacity;
         garbage = 0;
         for (unsigned i = 0; i < count; ++i) {
-            char const* const old = copy + slots()[i].offset;
+            char const* const old = copy + slot_array()[i].offset;
             std::size_t const payload = level > 0 ? 0 : load<std::uint32_t>(old + 8) & ~outside_flag;
-            std::size_t const size = record_overhead + slots()[i].key_length + payload;
+            std::size_t const size = record_overhead + slot_array()[i].key_length + payload;
             heap -= static_cast<std::uint32_t>(size);
             std::memcpy(reinterpret_cast<char*>(this) + heap, old, size);
-            slots()[i].offset = static_cast<std::uint16_t>(heap);
+            slot_array()[i].offset = static_cast<std::uint16_t>(heap);
         }
         measure();
     }

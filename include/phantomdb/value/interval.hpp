@@ -92,23 +92,23 @@ inline interval operator/(interval span, double divisor) {
 
 namespace detail {
 
-/// Moves whole `unit`s of `small` into `large`.
-template <class Small>
-constexpr void carry(Small& small, std::int32_t& large, std::int64_t unit) {
-    std::int64_t units = small / unit;
-    small = static_cast<Small>(small - units * unit);
-    if (__builtin_add_overflow(large, units, &large)) throw_interval_out_of_range();
+/// Moves whole `unit`s of `fine` into `coarse`.
+template <class Fine>
+constexpr void carry(Fine& fine, std::int32_t& coarse, std::int64_t unit) {
+    std::int64_t units = fine / unit;
+    fine = static_cast<Fine>(fine - units * unit);
+    if (__builtin_add_overflow(coarse, units, &coarse)) throw_interval_out_of_range();
 }
 
-/// Gives `small` the sign of `large` by moving one unit, where they differ.
-template <class Small>
-constexpr void align_sign(Small& small, std::int32_t& large, std::int64_t unit) {
-    if (large > 0 && small < 0) {
-        small = static_cast<Small>(small + unit);
-        --large;
-    } else if (large < 0 && small > 0) {
-        small = static_cast<Small>(small - unit);
-        ++large;
+/// Gives `fine` the sign of `coarse` by moving one unit, where they differ.
+template <class Fine>
+constexpr void align_sign(Fine& fine, std::int32_t& coarse, std::int64_t unit) {
+    if (coarse > 0 && fine < 0) {
+        fine = static_cast<Fine>(fine + unit);
+        --coarse;
+    } else if (coarse < 0 && fine > 0) {
+        fine = static_cast<Fine>(fine - unit);
+        ++coarse;
     }
 }
 

@@ -63,22 +63,22 @@ std::optional<chunk_dictionary> build_dictionary(chunk_values const& values, phy
     if (type == physical_type::boolean || values.size() == 0) return std::nullopt;
     std::size_t const max_entries = std::min<std::size_t>(values.size() / 2, 1 << 15);
     // The table uses linear probing, and is at most half full. A slot holds an index plus one, or zero.
-    std::vector<std::uint32_t> slots(std::bit_ceil(max_entries * 2 + 2));
+    std::vector<std::uint32_t> buckets(std::bit_ceil(max_entries * 2 + 2));
     chunk_dictionary dictionary;
     chunk_values& entries = dictionary.entries;
     dictionary.indexes.reserve(values.size());
     for (std::size_t i = 0; i < values.size(); ++i) {
         std::string_view const value = values[i];
-        auto slot = static_cast<std::size_t>(hash_of(value)) & (slots.size() - 1);
-        while (slots[slot] != 0 && entries[slots[slot] - 1] != value) slot = (slot + 1) & (slots.size() - 1);
-        if (slots[slot] == 0) {
+        auto slot = static_cast<std::size_t>(hash_of(value)) & (buckets.size() - 1);
+        while (buckets[slot] != 0 && entries[buckets[slot] - 1] != value) slot = (slot + 1) & (buckets.size() - 1);
+        if (buckets[slot] == 0) {
             if (entries.size() == max_entries || entries.bytes.size() + value.size() > max_dictionary_bytes)
                 return std::nullopt;
             entries.bytes += value;
             entries.end_value();
-            slots[slot] = static_cast<std::uint32_t>(entries.size());
+            buckets[slot] = static_cast<std::uint32_t>(entries.size());
         }
-        dictionary.indexes.push_back(slots[slot] - 1);
+        dictionary.indexes.push_back(buckets[slot] - 1);
     }
     std::size_t const length_bytes = type == physical_type::bytes ? 4 : 0;
     std::size_t const encoded_bytes =

@@ -66,7 +66,7 @@ public:
         if (footer.size() > INT32_MAX)
             raise(errc::program_limit_exceeded, "the footer of the Parquet file exceeds 2 GB");
         parquet::append_number(footer, static_cast<std::uint32_t>(footer.size()));
-        emit(footer.append(parquet::magic));
+        emit_bytes(footer.append(parquet::magic));
     }
 
     std::vector<std::string> const& notes() const { return notes_; }
@@ -107,7 +107,7 @@ private:
     }
 
     /// Returns the offset of the bytes in the file.
-    std::int64_t emit(std::string_view bytes) {
+    std::int64_t emit_bytes(std::string_view bytes) {
         if (offset_ == 0) {
             write_(parquet::magic);
             offset_ = std::ssize(parquet::magic);
@@ -119,7 +119,7 @@ private:
     void emit_chunk(parquet::encoded_chunk const& chunk, std::string_view pages) {
         parquet::row_group& group = metadata_.row_groups.back();
         parquet::column_chunk& placed = group.chunks.emplace_back(chunk.metadata);
-        std::int64_t const start = emit(pages);
+        std::int64_t const start = emit_bytes(pages);
         if (placed.data_offset != 0) placed.dictionary_offset = start;
         placed.data_offset += start;
         group.statistics.push_back(chunk.statistics);

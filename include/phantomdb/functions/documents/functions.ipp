@@ -81,32 +81,33 @@ void add_id_functions(registry& all) {
 }
 
 /// The documents of an insert. The second argument says whether they may bring an `_id`.
-void emit_new_documents(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& emit) {
+void emit_new_documents(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& on_row) {
     document_view const given(in[0].value.t);
     for (std::size_t i = 0; i < (given.is_array() ? given.size() : 1); ++i) {
         document_view const one = given.is_array() ? given.element(i) : given;
         if (!one.is_object()) refuse("a document must be an object, not " + excerpt(one));
         if (in[1].value.i == 0 && !one.find("_id").value_or(document_view()).is_null())
             refuse("_id cannot be given: it is GENERATED ALWAYS in this collection");
-        if (!packed::emit_one(emit, datum{one.bytes()})) return;
+        if (!packed::emit_one(on_row, datum{one.bytes()})) return;
     }
 }
 
 /// The long form also takes the path for the index or an empty string, and whether documents without elements pass.
-void emit_unwound(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
+void emit_unwound(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& on_row) {
     call const in{context, arguments};
     unwind_options options{path_at(in, 1), "", in.size() > 2 && in.integer(3) != 0};
     if (in.size() > 2 && !in.bytes(2).empty()) options.index_path = path_at(in, 2);
-    unwind(json_at(in, 0), options, [&](std::string_view one) { return packed::emit_one(emit, datum{one}); });
+    unwind(json_at(in, 0), options, [&](std::string_view one) { return packed::emit_one(on_row, datum{one}); });
 }
 
 /// The third argument chooses the side of the join. The local side begins with a NULL key, whose row carries the document.
-void emit_join_keys(exec::call_context& context, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
+void emit_join_keys(exec::call_context& context, exec::call_arguments const& arguments,
+                    exec::row_emitter const& on_row) {
     call const in{context, arguments};
     bool const is_local = in.integer(2) != 0;
-    if (is_local && !packed::emit_one(emit, nullable_datum{})) return;
+    if (is_local && !packed::emit_one(on_row, nullable_datum{})) return;
     for (document_view const key : (is_local ? local_join_keys : foreign_join_keys)(json_at(in, 0), path_at(in, 1))) {
-        if (!packed::emit_one(emit, datum{key.bytes()})) return;
+        if (!packed::emit_one(on_row, datum{key.bytes()})) return;
     }
 }
 

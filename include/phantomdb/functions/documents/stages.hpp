@@ -14,8 +14,8 @@ struct unwind_options {
     bool keeps_empty = false;     ///< A document with null, an empty array or no value at the path passes.
 };
 
-/// Calls `emit` with one document for each element of the array at the path, until it returns false.
-void unwind(document_view document, unwind_options const& options, function_ref<bool(std::string_view)> emit);
+/// Calls `on_document` with one document for each element of the array at the path, until it returns false.
+void unwind(document_view document, unwind_options const& options, function_ref<bool(std::string_view)> on_document);
 
 /// Returns the distinct values that `$lookup` searches for: those at `localField`, with arrays replaced by their elements.
 /// If there are none, it searches for null.

@@ -43,10 +43,10 @@ std::string with_nested_field(document_view document, std::string_view path, doc
     return with_member(document, step, document_view(inner));
 }
 
-void unwind(document_view document, unwind_options const& options, function_ref<bool(std::string_view)> emit) {
+void unwind(document_view document, unwind_options const& options, function_ref<bool(std::string_view)> on_document) {
     auto const emit_with_index = [&](document_view result, document_view index) {
-        if (options.index_path.empty()) return emit(result.bytes());
-        return emit(with_nested_field(result, options.index_path, index));
+        if (options.index_path.empty()) return on_document(result.bytes());
+        return on_document(with_nested_field(result, options.index_path, index));
     };
     maybe_value const list = value_at(document, options.path);
     if (!list || !list->is_array()) {
@@ -58,7 +58,7 @@ void unwind(document_view document, unwind_options const& options, function_ref<
     for (std::size_t i = 0; i < list->size(); ++i) {
         std::string const result = with_value_at(document, options.path, list->element(i));
         bool const wants_more = options.index_path.empty()
-                                    ? emit(result)
+                                    ? on_document(result)
                                     : emit_with_index(document_view(result), document_view(encode_number(i)));
         if (!wants_more) return;
     }

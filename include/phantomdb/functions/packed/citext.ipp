@@ -16,10 +16,10 @@ datum caseless_flags(call in, std::size_t at) {
 }
 
 template <exec::row_function Rows>
-void caseless_rows(exec::call_context& context, exec::call_arguments const& in, exec::row_emitter const& emit) {
+void caseless_rows(exec::call_context& context, exec::call_arguments const& in, exec::row_emitter const& on_row) {
     nullable_datum const values[] = {in[0], in[1], caseless_flags({context, in}, 2)};
     exec::kernel_input const types[3]{};
-    Rows(context, {values, types, 3}, emit);
+    Rows(context, {values, types, 3}, on_row);
 }
 
 }  // namespace

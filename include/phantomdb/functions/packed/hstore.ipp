@@ -56,10 +56,10 @@ array_builder hstore_elements(call in, hstore_part part) {
 }
 
 template <hstore_part Part>
-void hstore_rows(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& emit) {
+void hstore_rows(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& on_row) {
     for (auto const& [key, text] : pairs_of_hstore(in[0].value.t)) {
         nullable_datum const cells[] = {datum{key}, text};
-        if (!(Part == hstore_part::both ? emit(cells) : emit_one(emit, cells[Part == hstore_part::values]))) return;
+        if (!(Part == hstore_part::both ? on_row(cells) : emit_one(on_row, cells[Part == hstore_part::values]))) return;
     }
 }
 

@@ -67,9 +67,9 @@ std::optional<bool> path_matches(call in, path_caller caller) {
 }
 
 template <path_caller Caller>
-void path_rows(exec::call_context& context, exec::call_arguments const& in, exec::row_emitter const& emit) {
+void path_rows(exec::call_context& context, exec::call_arguments const& in, exec::row_emitter const& on_row) {
     walk_path({context, in}, Caller,
-              [&](path_item const& item) { return emit_one(emit, datum{item.document.bytes()}); });
+              [&](path_item const& item) { return emit_one(on_row, datum{item.document.bytes()}); });
 }
 
 template <path_caller Caller>

@@ -75,12 +75,12 @@ struct range_union : folding<append_spans> {
     }
 };
 
-void unnest_multirange(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& emit) {
+void unnest_multirange(exec::call_context&, exec::call_arguments const& in, exec::row_emitter const& on_row) {
     range_set const set(in[0].value.t);
     range_set one(set.subtype);
     for (range_span const& span : set.spans) {
         one.spans = {span};
-        if (!emit_one(emit, datum{std::string_view(one.bytes())})) return;
+        if (!emit_one(on_row, datum{std::string_view(one.bytes())})) return;
     }
 }
 

@@ -36,7 +36,7 @@ struct call {
     }
 };
 
-inline bool emit_one(exec::row_emitter const& emit, nullable_datum const& cell) { return emit({&cell, 1}); }
+inline bool emit_one(exec::row_emitter const& on_row, nullable_datum const& cell) { return on_row({&cell, 1}); }
 
 /// The one loop of all packed functions.
 void call_for_rows(exec::scalar_call function, bool is_strict, exec::call_context& context,

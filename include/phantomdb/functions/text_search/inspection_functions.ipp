@@ -24,24 +24,24 @@ void require_default_parser(datum parser) {
 }
 
 template <type_id Type>
-void token_type_rows(exec::call_context&, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
+void token_type_rows(exec::call_context&, exec::call_arguments const& arguments, exec::row_emitter const& on_row) {
     require_default_parser<Type>(arguments[0].value);
     for (std::size_t i = 1; i < token_names.size(); ++i) {
         nullable_datum const row[] = {datum{static_cast<std::int64_t>(i)}, datum{token_names[i].alias},
                                       datum{token_names[i].description}};
-        if (!emit(row)) return;
+        if (!on_row(row)) return;
     }
 }
 
 template <type_id Type>
 void parsed_token_rows(exec::call_context& context, exec::call_arguments const& arguments,
-                       exec::row_emitter const& emit) {
+                       exec::row_emitter const& on_row) {
     require_default_parser<Type>(arguments[0].value);
     tokenizer tokens(arguments[1].value.t);
     while (token const next = tokens.next()) {
         context.check_cancelled();
         nullable_datum const row[] = {datum{static_cast<std::int64_t>(next.type)}, datum{next.text}};
-        if (!emit(row)) return;
+        if (!on_row(row)) return;
     }
 }
 
@@ -60,7 +60,7 @@ std::shared_ptr<normalizer> dictionary_in_call(call in, schema::object_id id) {
 }
 
 void token_debug_rows(exec::call_context& context, exec::call_arguments const& arguments,
-                      exec::row_emitter const& emit) {
+                      exec::row_emitter const& on_row) {
     call const in{context, arguments};
     auto const configuration =
         configuration_with_id(catalog_of(in), in.size() > 1 ? object_argument(in) : default_configuration(in));
@@ -84,12 +84,12 @@ void token_debug_rows(exec::call_context& context, exec::call_arguments const& a
                                       datum{memory.copy(dictionaries.take())},
                                       source,
                                       lexemes};
-        if (!emit(row)) return;
+        if (!on_row(row)) return;
     }
 }
 
 void lexeme_statistics_rows(exec::call_context& context, exec::call_arguments const& arguments,
-                            exec::row_emitter const& emit) {
+                            exec::row_emitter const& on_row) {
     struct counts {
         std::int64_t documents = 0, occurrences = 0;
     };
@@ -115,7 +115,7 @@ void lexeme_statistics_rows(exec::call_context& context, exec::call_arguments co
         throw error(errc::invalid_parameter_value, "ts_stat query must return one tsvector column");
     for (auto const& [word, total] : words) {
         nullable_datum const row[] = {datum{std::string_view(word)}, datum{total.documents}, datum{total.occurrences}};
-        if (!emit(row)) return;
+        if (!on_row(row)) return;
     }
 }
 

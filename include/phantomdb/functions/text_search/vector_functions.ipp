@@ -109,7 +109,7 @@ std::string tsvector_of_array(call in) {
     return out.finish();
 }
 
-void unnest_tsvector(exec::call_context&, exec::call_arguments const& arguments, exec::row_emitter const& emit) {
+void unnest_tsvector(exec::call_context&, exec::call_arguments const& arguments, exec::row_emitter const& on_row) {
     for (lexeme_entry const& entry : lexeme_range(arguments[0].value.t)) {
         array_builder positions(type_id::int2), weights(type_id::text);
         for (std::size_t i = 0; i < entry.size(); ++i) {
@@ -119,7 +119,7 @@ void unnest_tsvector(exec::call_context&, exec::call_arguments const& arguments,
         std::string const position_array = positions.take(), weight_array = weights.take();
         auto const cell = [&](std::string_view array) { return entry.size() != 0 ? datum{array} : nullable_datum{}; };
         nullable_datum const row[] = {datum{entry.word}, cell(position_array), cell(weight_array)};
-        if (!emit(row)) return;
+        if (!on_row(row)) return;
     }
 }
 

@@ -82,8 +82,9 @@ node binding::constant_node(ast e) {
         std::int64_t whole = 0;
         auto [end, failed] = std::from_chars(digits.data(), digits.data() + digits.size(), whole);
         if (failed == std::errc{} && end == digits.data() + digits.size()) {
-            bool small = whole >= INT32_MIN && whole <= INT32_MAX;
-            return noted_token(add_literal({small ? type_id::int4 : type_id::int8}, datum{whole}, location), location);
+            bool is_int4 = whole >= INT32_MIN && whole <= INT32_MAX;
+            return noted_token(add_literal({is_int4 ? type_id::int4 : type_id::int8}, datum{whole}, location),
+                               location);
         }
         node made = noted_token(add_text_literal({type_id::unknown}, digits, location), location);
         try {

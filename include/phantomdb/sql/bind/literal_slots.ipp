@@ -98,10 +98,10 @@ bool literal_slots::fill_one(slot const& one, literal_scan const& scan, arena& m
             std::from_chars(spelled.data(), spelled.data() + spelled.size(), whole);
             if (one.negative) whole = -whole;
             // Of all numbers only -2147483648 is spelled with the digits of an int8 and is an int4.
-            bool const small =
+            bool const is_int4 =
                 whole >= std::numeric_limits<std::int32_t>::min() && whole <= std::numeric_limits<std::int32_t>::max();
             into = datum{whole};
-            return small == (one.type.id == type_id::int4);
+            return is_int4 == (one.type.id == type_id::int4);
         }
         case literal_source::step::read: {
             std::string_view const text = made[one.source].value.t;

@@ -153,7 +153,7 @@ session_core::~session_core() {
     notifications.end_session();
     temporary.end_session();
     advisory.clear();
-    if (has_temporary_slots) shared.slots.release_temporary(number);
+    if (has_temporary_slots) shared.replication_slots.release_temporary(number);
     watch.hand_in_runs();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += client.cache_hits;

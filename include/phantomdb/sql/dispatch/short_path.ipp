@@ -245,7 +245,7 @@ short_read::short_read(session_core& session, compiled_query const& query) : ses
 
 // NOLINTNEXTLINE(bugprone-exception-escape): Without memory for a snapshot, the session cannot go on.
 short_read::~short_read() {
-    env::memory_gauge::exemption const small;
+    env::memory_gauge::exemption const uncounted;
     if (!is_confirmed_) note_failed_path(query_);
     else if (query_.failed_attempts > 0) --query_.failed_attempts;
     cluster::distributed_transaction::of(*session_.transaction())->end_statement();
@@ -272,7 +272,7 @@ cluster::distributed_transaction* group_write::groups() const {
 // NOLINTNEXTLINE(bugprone-exception-escape): Without memory for a snapshot, the session cannot go on.
 void group_write::leave_path() noexcept {
     if (!session_.transaction() || !session_.transaction()->is_active()) return;
-    env::memory_gauge::exemption const small;
+    env::memory_gauge::exemption const uncounted;
     if (groups() != nullptr) groups()->end_statement();
     if (std::exchange(has_joined_, false)) session_.transaction()->join_groups(nullptr);
     if (std::exchange(path_, short_path::ordinary) != short_path::ordinary) session_.transaction()->refresh_snapshot();

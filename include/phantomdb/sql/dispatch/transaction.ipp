@@ -343,7 +343,7 @@ void session_core::detach() noexcept {
 }
 
 void session_core::fail() {
-    if (std::exchange(has_temporary_slots, false)) shared.slots.release_temporary(number);
+    if (std::exchange(has_temporary_slots, false)) shared.replication_slots.release_temporary(number);
     if (savepoints.empty() && !is_attached()) exported.clear();
     context_->edit.reset();
     if (is_attached()) return;  // the statement has undone itself, and the program decides what comes next

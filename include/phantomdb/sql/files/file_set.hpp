@@ -44,14 +44,14 @@ public:
     /// Later calls return nothing.
     std::vector<std::string> take_notes() const;
 
-    /// Calls `emit` with each row until it returns false. Only the `wanted` columns need to have their values.
+    /// Calls `on_row` with each row until it returns false. Only the `wanted` columns need to have their values.
     /// Calls `note` once with each note that shows only while rows are read.
     void scan(std::vector<bool> const& wanted, time_zone const& zone,
-              function_ref<bool(std::span<nullable_datum const>)> emit, function_ref<void(std::string)> note) const;
+              function_ref<bool(std::span<nullable_datum const>)> on_row, function_ref<void(std::string)> note) const;
 
 private:
     bool scan_file(std::size_t file, std::vector<bool> const& wanted, time_zone const& zone,
-                   function_ref<bool(std::span<nullable_datum const>)> emit,
+                   function_ref<bool(std::span<nullable_datum const>)> on_row,
                    function_ref<void(std::string)> note) const;
 
     file_request request_;

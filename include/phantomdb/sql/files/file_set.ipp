@@ -88,16 +88,16 @@ std::vector<std::string> file_set::take_notes() const {
 }
 
 void file_set::scan(std::vector<bool> const& wanted, time_zone const& zone,
-                    function_ref<bool(std::span<nullable_datum const>)> emit,
+                    function_ref<bool(std::span<nullable_datum const>)> on_row,
                     function_ref<void(std::string)> note) const {
     was_scanned_ = true;
     for (std::size_t file = 0; file < imports_.size(); ++file) {
-        if (!scan_file(file, wanted, zone, emit, note)) return;
+        if (!scan_file(file, wanted, zone, on_row, note)) return;
     }
 }
 
 bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted, time_zone const& zone,
-                         function_ref<bool(std::span<nullable_datum const>)> emit,
+                         function_ref<bool(std::span<nullable_datum const>)> on_row,
                          function_ref<void(std::string)> note) const {
     auto const reader = imports_[file].reader(zone);
     std::vector<std::pair<std::size_t, std::size_t>> places;  // Each has a column of the file and one of the set.
@@ -122,7 +122,7 @@ bool file_set::scan_file(std::size_t file, std::vector<bool> const& wanted, time
     auto values = next_row();
     for (; !values.empty(); values = next_row()) {
         for (auto const& [from, to] : places) row[to] = values[from];
-        if (!emit(row)) break;
+        if (!on_row(row)) break;
     }
     for (std::string const& text : reader->notes()) {
         std::string message = names_[file] + ": " + text;

@@ -82,10 +82,10 @@ void mark_read_file_columns(bound_statement const& statement) {
 }
 
 void session_core::file_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
-                             std::function<bool(std::span<nullable_datum const>)> const& emit) {
+                             std::function<bool(std::span<nullable_datum const>)> const& on_row) {
     auto const scan = session_files::of(*this).scan_to_run(arguments[0].value.i);
     send_import_notes(*this, *scan->files);
-    scan->files->scan(scan->wanted, *context.settings.zone, emit,
+    scan->files->scan(scan->wanted, *context.settings.zone, on_row,
                       [this](std::string text) { note(severity::notice, sqlstate{"00000"}, std::move(text)); });
 }
 

@@ -11,10 +11,10 @@
 
 namespace phantomdb::sql::importing {
 
-/// Passes the text to `emit` in pieces, each with the number of bytes read so far. Returns false at a byte that is no
-/// character, after the text before it. Throws `invalid_parameter_value` for an unknown encoding.
+/// Passes the text to `on_piece` in pieces, each with the number of bytes read so far. Returns false at a byte that is
+/// no character, after the text before it. Throws `invalid_parameter_value` for an unknown encoding.
 bool convert_to_utf8(std::string_view bytes, std::string const& encoding,
-                     function_ref<void(std::string_view, std::size_t)> emit);
+                     function_ref<void(std::string_view, std::size_t)> on_piece);
 /// Returns nothing if a byte is no character.
 std::optional<std::string> as_utf8(std::string_view bytes, std::string const& encoding);
 

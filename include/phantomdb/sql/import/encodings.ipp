@@ -128,7 +128,7 @@ void refuse_bytes(std::string_view before, std::string const& what, std::string 
 }
 
 bool convert_to_utf8(std::string_view bytes, std::string const& encoding,
-                     function_ref<void(std::string_view, std::size_t)> emit) {
+                     function_ref<void(std::string_view, std::size_t)> on_piece) {
     UErrorCode status = U_ZERO_ERROR;
     if (encoding.find_first_of("/\\") != encoding.npos) status = U_ILLEGAL_ARGUMENT_ERROR;  // ICU would look for a file
     // PostgreSQL calls the code pages WIN1252 and so on.
@@ -149,12 +149,12 @@ bool convert_to_utf8(std::string_view bytes, std::string const& encoding,
         status = U_ZERO_ERROR;
         ucnv_convertEx(to.getAlias(), from.getAlias(), &written, std::end(piece), &source, limit, pivot, &pivot_read,
                        &pivot_written, std::end(pivot), false, static_cast<UBool>(limit == end), &status);
-        emit({piece, written}, static_cast<std::size_t>(source - bytes.data()));
+        on_piece({piece, written}, static_cast<std::size_t>(source - bytes.data()));
     } while (status == U_BUFFER_OVERFLOW_ERROR || (U_SUCCESS(status) && source != end));
     // What was read before a wrong byte still waits in the pivot.
     std::string rest;
     icu::UnicodeString(pivot_read, static_cast<std::int32_t>(pivot_written - pivot_read)).toUTF8String(rest);
-    emit(rest, bytes.size());
+    on_piece(rest, bytes.size());
     return U_SUCCESS(status);
 }
 

@@ -131,8 +131,8 @@ readings::readings(instance::shared_state& shared)
     open_sagas = count_sagas(shared.engine);
     indexes = count_indexes(shared.engine, *catalog, !group || group->takes_writes);
     subscriptions = read_subscriptions(shared);
-    slot_retained_bytes = shared.slots.retained_bytes;
-    slots_at_risk = shared.slots.slots_at_risk;
+    slot_retained_bytes = shared.replication_slots.retained_bytes;
+    slots_at_risk = shared.replication_slots.slots_at_risk;
     std::error_code unknown;
     if (auto const space = std::filesystem::space(shared.shard->directory(), unknown); !unknown) disk = space;
     memory_bytes = env::resident_memory();

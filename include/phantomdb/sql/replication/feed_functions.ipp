@@ -75,7 +75,7 @@ std::string document_of_stored_row(exec::call_context& context, schema::table_la
 }  // namespace
 
 void session_core::feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
-                             std::function<bool(std::span<nullable_datum const>)> const& emit) {
+                             std::function<bool(std::span<nullable_datum const>)> const& on_row) {
     requested_feeds const feeds(*this, arguments);
     std::int64_t most = arguments.size() > 2 && !arguments[2].null ? arguments[2].value.i : INT64_MAX;
     if (most < 0) throw error(errc::invalid_parameter_value, "max_rows must not be negative");
@@ -101,7 +101,7 @@ void session_core::feed_rows(exec::call_context& context, std::span<nullable_dat
                                       datum{replication::operation_name(entry.kind)},
                                       cell(entry.before, documents[0]),
                                       cell(entry.after, documents[1])};
-        if (!emit(row)) return;
+        if (!on_row(row)) return;
     }
 }
 

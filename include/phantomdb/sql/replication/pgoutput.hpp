@@ -71,7 +71,7 @@ private:
         std::shared_ptr<record_type const> fields;
     };
 
-    void emit(std::string data);
+    void emit_data(std::string data);
     void flush_truncations();
     relation const& describe(std::shared_ptr<schema::table_descriptor const> const& table);
     std::string type_message(std::uint32_t oid, sql_type base) const;

@@ -43,7 +43,7 @@ void pgoutput_encoder::set_history(schema_history const& history) {
     std::erase_if(relations_, [&](auto const& entry) { return !history.catalog().table(entry.first); });
 }
 
-void pgoutput_encoder::emit(std::string data) {
+void pgoutput_encoder::emit_data(std::string data) {
     messages_.push_back({position_.time, xid_of_commit(position_.time), std::move(data)});
     ++count_;
 }
@@ -54,12 +54,12 @@ void pgoutput_encoder::begin(exec::feed_position position, std::optional<commit_
     commit_timestamp_ = origin && origin->remote_time != 0 ? origin->remote_time : timestamp_of_commit(position.time);
     std::string data = "B";
     append_integers(data, position.time, commit_timestamp_, xid_of_commit(position.time));
-    emit(std::move(data));
+    emit_data(std::move(data));
     if (!origin) return;
     std::string source = "O";
     append_integers(source, origin->remote_lsn);
     append_name(source, origin->name);
-    emit(std::move(source));
+    emit_data(std::move(source));
 }
 
 void pgoutput_encoder::add(exec::feed_position position, emitted_message const& message) {
@@ -70,7 +70,7 @@ void pgoutput_encoder::add(exec::feed_position position, emitted_message const& 
     append_integers(data, std::uint8_t{message.is_transactional()}, lsn);
     append_name(data, message.prefix);
     append_integers(data, static_cast<std::uint32_t>(message.content.size()));
-    emit(std::move(data) + message.content);
+    emit_data(std::move(data) + message.content);
     if (message.is_transactional()) return;
     messages_.back().lsn = lsn;
     messages_.back().xid = 0;
@@ -98,7 +98,7 @@ void pgoutput_encoder::add(std::shared_ptr<schema::table_descriptor const> const
             data.append("K").append(old_key);
     }
     if (!change.after.empty()) data.append("N").append(tuple(target, source, change.after, false));
-    emit(std::move(data));
+    emit_data(std::move(data));
 }
 
 void pgoutput_encoder::flush_truncations() {
@@ -106,7 +106,7 @@ void pgoutput_encoder::flush_truncations() {
     std::string data = "T";
     append_integers(data, static_cast<std::uint32_t>(truncated_.size()), truncate_options_);
     for (schema::object_id const table : std::exchange(truncated_, {})) append_integers(data, table);
-    emit(std::move(data));
+    emit_data(std::move(data));
 }
 
 void pgoutput_encoder::commit() {
@@ -115,7 +115,7 @@ void pgoutput_encoder::commit() {
     logical_lsn const end = position_.time + 1;
     std::string data = "C";
     append_integers(data, std::uint8_t{0}, position_.time, end, commit_timestamp_);
-    emit(std::move(data));
+    emit_data(std::move(data));
     messages_.back().lsn = end;
 }
 
@@ -149,9 +149,9 @@ pgoutput_encoder::relation const& pgoutput_encoder::describe(
     append_integers(data, target.has_key ? 'd' : 'f', static_cast<std::uint16_t>(target.columns.size()));
     data += attributes;
     if (data == target.description) return target;
-    for (std::string& type : types) emit(std::move(type));
+    for (std::string& type : types) emit_data(std::move(type));
     target.description = data;
-    emit(std::move(data));
+    emit_data(std::move(data));
     return target;
 }
 

@@ -43,7 +43,7 @@ std::vector<command_option> option_pairs(std::span<nullable_datum const> texts) 
 
 /// The arguments are the slot, the last LSN, the number of messages, and the options.
 void emit_slot_changes(session_core& session, std::span<nullable_datum const> arguments, bool consumes,
-                       exec::row_emitter const& emit) {
+                       exec::row_emitter const& on_row) {
     active_slot const slot(session, std::string(arguments[0].value.t));
     slot_decoder decoder(session, slot, 0, option_pairs(arguments.subspan(3)));
     decoding_limits limits{exec::end_lsn(session.shared.engine.view())};
@@ -56,7 +56,7 @@ void emit_slot_changes(session_core& session, std::span<nullable_datum const> ar
             std::string const lsn = lsn_bytes(message.lsn);
             nullable_datum const row[] = {datum{std::string_view(lsn)}, datum{std::int64_t{message.xid}},
                                           datum{std::string_view(message.data)}};
-            wants_rows = wants_rows && emit(row);
+            wants_rows = wants_rows && on_row(row);
         }
     }
     if (consumes) slot.confirm(decoder.position());
@@ -95,14 +95,14 @@ nullable_datum call_slot_function(session_core& session, function_id which, exec
 }  // namespace replication
 
 void session_core::slot_rows(function_id which, std::span<nullable_datum const> arguments,
-                             exec::row_emitter const& emit) {
+                             exec::row_emitter const& on_row) {
     if (which == function_id::create_physical_slot || which == function_id::create_physical_slot_options)
         replication::refuse_physical_replication(std::string(signature_of(which).name));
     replication::require_slot_access(*this);
     if (arguments[0].null) throw error(errc::null_value_not_allowed, "slot name must not be null");
     if (reads_slot_as_text(which)) replication::refuse_textual_changes(*this, which, arguments);
     if (which == function_id::peek_slot || which == function_id::consume_slot)
-        return replication::emit_slot_changes(*this, arguments, which == function_id::consume_slot, emit);
+        return replication::emit_slot_changes(*this, arguments, which == function_id::consume_slot, on_row);
 
     std::string const name(arguments[0].value.t);
     auto const flag = [&](std::size_t i) { return i < arguments.size() && arguments[i].value.i != 0; };
@@ -112,7 +112,7 @@ void session_core::slot_rows(function_id which, std::span<nullable_datum const> 
                                    arguments.size() > 3 ? arguments[3].value.t : replication::output_plugin,
                                    arguments.size() > 2 ? std::optional(flag(2)) : std::nullopt));
         nullable_datum const row[] = {arguments[1], datum{std::string_view(lsn)}};
-        emit(row);
+        on_row(row);
         return;
     }
     if (flag(3)) replication::refuse_two_phase_decoding();
@@ -121,7 +121,7 @@ void session_core::slot_rows(function_id which, std::span<nullable_datum const> 
             ? replication::advance_slot(*this, name, replication::lsn_argument(arguments[1]))
             : exec::end_lsn(replication::create_slot(*this, name, arguments[1].value.t, flag(2)).view));
     nullable_datum const row[] = {arguments[0], datum{std::string_view(lsn)}};
-    emit(row);
+    on_row(row);
 }
 
 }  // namespace phantomdb::sql

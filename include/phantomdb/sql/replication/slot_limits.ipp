@@ -80,24 +80,24 @@ bool is_at_risk(slot_status const& slot) {
 }  // namespace
 
 std::vector<slot_status> measure_slots(instance::shared_state& shared) {
-    feed_meter& meter = shared.slots.meter;
+    feed_meter& meter = shared.replication_slots.meter;
     std::lock_guard const hold(meter.mutex);
     exec::sql_view view;
     if (exec::stored_slots(shared.engine.view()).empty()) return {};
     auto const catalog = take_feed_view(shared.engine, view);
     extend_meter(meter, view, catalog, exec::slot_horizon(view));
     std::int64_t const limit_mb = shared.configuration.number("max_slot_wal_keep_size");
-    std::vector<slot_status> slots;
+    std::vector<slot_status> statuses;
     for (auto const& [name, record] : exec::stored_slots(view)) {
         if (is_abandoned(shared, name, record)) continue;
-        slot_status& slot = slots.emplace_back(slot_status{name, record, 0, {}});
+        slot_status& slot = statuses.emplace_back(slot_status{name, record, 0, {}});
         if (record.is_lost) continue;
         if (record.confirmed < meter.end_lsn)
             slot.retained_bytes =
                 meter.total_bytes - std::prev(meter.bytes_before.upper_bound(record.confirmed))->second;
         if (limit_mb >= 0) slot.safe_bytes = (limit_mb << 20) - static_cast<std::int64_t>(slot.retained_bytes);
     }
-    return slots;
+    return statuses;
 }
 
 void enforce_slot_limits(instance::shared_state& shared) {
@@ -114,8 +114,8 @@ void enforce_slot_limits(instance::shared_state& shared) {
         exec::purge_slot_history(transaction);
         transaction.commit();
     }
-    shared.slots.retained_bytes = retained_bytes;
-    shared.slots.slots_at_risk = at_risk;
+    shared.replication_slots.retained_bytes = retained_bytes;
+    shared.replication_slots.slots_at_risk = at_risk;
 }
 
 }  // namespace phantomdb::sql::replication

@@ -56,7 +56,7 @@ public:
     active_slot(session_core& session, std::string name);
     active_slot(active_slot const&) = delete;
     active_slot& operator=(active_slot const&) = delete;
-    ~active_slot() { session_.shared.slots.release(name_); }
+    ~active_slot() { session_.shared.replication_slots.release(name_); }
 
     /// Returns the confirmed LSN; `view` has all changes from there on. Throws `undefined_object`, or
     /// `object_not_in_prerequisite_state` if the slot is lost or belongs to another database.

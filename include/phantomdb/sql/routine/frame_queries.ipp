@@ -272,10 +272,10 @@ inline bool frame::is_over_words(sql_text const& text) const {
 
 inline nullable_datum frame::compute_words(bound_text const& known) {
     computing_ = &known;
-    slot const* const slots = slots_.data();
+    slot const* const frame_slots = slots_.data();
     std::size_t place = 0;
     for (auto const& source : known.sources) {
-        value const& held = slots[source.variable].scalar;
+        value const& held = frame_slots[source.variable].scalar;
         words_[place].i = held.raw_integer(), word_nulls_[place] = held.is_null();
         ++place;
     }

@@ -257,12 +257,12 @@ bool session_core::run_model(function_id which, exec::call_context& call, exec::
 
 /// Rows are emitted outside of the routine: the operators above must not run with the routine's role and settings.
 void session_core::routine_rows(std::span<nullable_datum const> arguments,
-                                std::function<bool(std::span<nullable_datum const>)> const& emit) {
+                                std::function<bool(std::span<nullable_datum const>)> const& on_row) {
     auto const code = pl::program_of_call(*this, arguments[0]);
     if (code->is_model) {
         arena memory;
         nullable_datum const only = pl::call_model_routine(*this, *code->routine, arguments, memory);
-        emit({&only, 1});
+        on_row({&only, 1});
         return;
     }
     pl::variable const& result = code->variables[pl::program::result];
@@ -296,9 +296,9 @@ void session_core::routine_rows(std::span<nullable_datum const> arguments,
         has_more = compute_rows();
         for (std::size_t r = 0; r < rows.size(); ++r) {
             for (std::size_t c = 0; c < cells.size(); ++c) cells[c] = rows.at(r, c);
-            if (!emit(cells)) return;
+            if (!on_row(cells)) return;
         }
-        if (has_more && !emit({})) return;  // No cells: the rows so far are passed on now.
+        if (has_more && !on_row({})) return;  // No cells: the rows so far are passed on now.
     }
 }
 

@@ -178,7 +178,7 @@ public:
     bool runs_routines_of(schema::table_descriptor const& table) const override;
     nullable_datum call_for_index(exec::index_call const& call) override;
     void check_database(exec::call_context& context,
-                        std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+                        std::function<bool(std::span<nullable_datum const>)> const& on_row) override;
     bool query_rows(std::string_view text, std::span<type_id const> columns, row_visitor const& visit) override;
     void send_notice(error const& report) override;
     bool run_model(function_id which, exec::call_context& context, exec::kernel_arguments const& work) override;
@@ -186,13 +186,13 @@ public:
     void run_block(std::string body, std::vector<value> const& arguments,
                    std::string const& search_path = "pg_catalog, pg_temp", schema::object_id as_role = 0);
     void feed_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
-                   std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+                   std::function<bool(std::span<nullable_datum const>)> const& on_row) override;
     void file_rows(exec::call_context& context, std::span<nullable_datum const> arguments,
-                   std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+                   std::function<bool(std::span<nullable_datum const>)> const& on_row) override;
     void slot_rows(function_id which, std::span<nullable_datum const> arguments,
-                   std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+                   std::function<bool(std::span<nullable_datum const>)> const& on_row) override;
     void routine_rows(std::span<nullable_datum const> arguments,
-                      std::function<bool(std::span<nullable_datum const>)> const& emit) override;
+                      std::function<bool(std::span<nullable_datum const>)> const& on_row) override;
 
 private:
     void complete_held_cursors();

@@ -364,13 +364,13 @@ nullable_datum session_core::ask(function_id which, exec::call_context& context,
 }
 
 void session_core::check_database(exec::call_context&,
-                                  std::function<bool(std::span<nullable_datum const>)> const& emit) {
+                                  std::function<bool(std::span<nullable_datum const>)> const& on_row) {
     require_superuser("check the database");
     bool wanted = true;
     check_report report;
     report.on_problem = [&](std::string const& object, std::string const& problem) {
         nullable_datum const row[] = {datum{std::string_view(object)}, datum{std::string_view(problem)}};
-        wanted = wanted && emit(row);
+        wanted = wanted && on_row(row);
     };
     report.progress = [&](std::string_view, std::uint64_t, std::uint64_t) { cancel.check(); };
     report.on_remark = [&](std::string const& object, std::string const& remark) {

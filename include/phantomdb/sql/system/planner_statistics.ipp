@@ -109,8 +109,8 @@ std::array<statistic_slot, 3> statistic_slots(shown_statistics const& column, ty
     constexpr schema::object_id default_collation = 100;
     bool const is_collated = type == type_id::text || type == type_id::varchar || type == type_id::bpchar;
     schema::object_id const collation = is_collated ? default_collation : 0, less = operator_between("<", type);
-    std::array<statistic_slot, 3> slots;
-    auto next = slots.begin();
+    std::array<statistic_slot, 3> result;
+    auto next = result.begin();
     if (column.common_values)
         *next++ = {1, operator_between("=", type), collation, column.common_shares, column.common_values};
     if (column.histogram) *next++ = {2, less, collation, {}, column.histogram};
@@ -119,7 +119,7 @@ std::array<statistic_slot, 3> statistic_slots(shown_statistics const& column, ty
         number.add(column.correlation);
         *next = {3, less, collation, number.take(), {}};
     }
-    return slots;
+    return result;
 }
 
 std::string kinds_array(schema::statistics_descriptor const& object) {

@@ -251,7 +251,7 @@ private:
     /// The first halves of the hashes in a leaf whose keys have the same object, without a look at its records.
     class halves {
     public:
-        explicit halves(tree_node const& leaf) : slots_(leaf.slots()), known_(8 * std::min(leaf.prefix - 4u, 4u)) {
+        explicit halves(tree_node const& leaf) : slots_(leaf.slot_array()), known_(8 * std::min(leaf.prefix - 4u, 4u)) {
             std::memcpy(&common_, leaf.prefix_copy + 4, sizeof common_);
             common_ = known_ == 0 ? 0 : codec::to_big(common_) >> (32 - known_) << (32 - known_);
         }
@@ -274,7 +274,7 @@ private:
         for (unsigned n = 0; n < keys_of_cell; ++n) {
             unsigned const slot = first + n;
             bool const is_one = slot < leaf.count && half[slot] >> shift == here;
-            std::uint32_t const offset = is_one ? leaf.slots()[slot].offset : 0;
+            std::uint32_t const offset = is_one ? leaf.slot_array()[slot].offset : 0;
             c.keys[n].store(is_one ? (half[slot] & 0xffffu) | offset << 16 : 0, std::memory_order_relaxed);
         }
     }

@@ -24,7 +24,7 @@ inline std::string_view shortest_between(std::string_view below, std::string_vie
 /// downwards, so their places tell.
 inline std::size_t rising_bytes_before(tree_node const& node, unsigned at) {
     std::size_t bytes = 0, offset = node.heap;
-    while (at > 0 && node.slots()[--at].offset == offset) {
+    while (at > 0 && node.slot_array()[--at].offset == offset) {
         bytes += node.weight(at);
         offset += node.weight(at) - sizeof(tree_node::slot);
     }

@@ -88,7 +88,7 @@ inline bool is_sound(tree_node const& node, std::size_t capacity, std::size_t pa
     unsigned const from = node.first_compared();
     std::size_t records = 0;
     for (unsigned i = 0; i < node.count; ++i) {
-        tree_node::slot const& slot = node.slots()[i];
+        tree_node::slot const& slot = node.slot_array()[i];
         if (slot.offset < node.heap || slot.offset + tree_node::record_overhead + slot.key_length > capacity)
             return false;
         std::size_t const record = tree_node::record_overhead + slot.key_length + node.payload(i).size();

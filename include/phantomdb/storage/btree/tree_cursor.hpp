@@ -147,14 +147,14 @@ private:
     /// the way: whole where they are short, as the reader of a value would miss each of its lines in turn.
     void list_entries(tree_node const& leaf, unsigned first, std::span<slice> out, tree_node const* next) const {
         constexpr std::size_t line = 64, most_lines_a_record = 6, records_ahead = 8;
-        tree_node::slot const* const slots = leaf.slots() + first;
+        tree_node::slot const* const leaf_slots = leaf.slot_array() + first;
         std::size_t const lines = next == nullptr ? 0 : (next->capacity - next->heap) / line / out.size() + 1;
         if (lines == 0 || lines > most_lines_a_record) {
             for (std::size_t i = 0, asked = 0; i < out.size(); ++i) {
                 for (; asked < std::min(i + records_ahead, out.size()); ++asked) {
-                    for (std::size_t k = 0; k < 3; ++k) __builtin_prefetch(leaf.record(slots[asked]) + k * line);
+                    for (std::size_t k = 0; k < 3; ++k) __builtin_prefetch(leaf.record(leaf_slots[asked]) + k * line);
                 }
-                out[i] = {leaf.key(slots[i]), value_of(leaf, slots[i])};
+                out[i] = {leaf.key(leaf_slots[i]), value_of(leaf, leaf_slots[i])};
             }
             return;
         }
@@ -166,7 +166,7 @@ private:
         std::size_t const lowest = std::max<std::size_t>(next->heap, line);
         for (std::size_t i = 0; i < out.size(); ++i) {
             for (std::size_t k = 0; k < lines && at > lowest; ++k) __builtin_prefetch(page + (at -= line), 0, 2);
-            out[i] = {leaf.key(slots[i]), value_of(leaf, slots[i])};
+            out[i] = {leaf.key(leaf_slots[i]), value_of(leaf, leaf_slots[i])};
         }
     }
 
@@ -175,7 +175,7 @@ private:
         return to.empty() ? leaf.count : leaf.lower_bound(to).index;
     }
 
-    std::string_view value_of(tree_node const& leaf, unsigned i) const { return value_of(leaf, leaf.slots()[i]); }
+    std::string_view value_of(tree_node const& leaf, unsigned i) const { return value_of(leaf, leaf.slot_array()[i]); }
     std::string_view value_of(tree_node const& leaf, tree_node::slot const& slot) const {
         std::string_view const payload = leaf.payload(slot);
         if (!leaf.is_outside(slot)) [[likely]]

@@ -66,11 +66,11 @@ public:
         char const* const end = bytes.get() + size - sizeof(std::uint32_t);
         std::uint32_t const count = codec::load_fixed<std::uint32_t>(end);
         if (count == 0 || count > (size - sizeof count) / 3) return false;
-        auto slots = std::make_unique_for_overwrite<slot[]>(count);
+        auto slot_array = std::make_unique_for_overwrite<slot[]>(count);
         std::string_view rest(bytes.get(), size - sizeof count);
         std::string_view first, last;
         for (std::uint32_t i = 0; i < count; ++i) {
-            slots[i].place = static_cast<std::uint32_t>(rest.data() - bytes.get());
+            slot_array[i].place = static_cast<std::uint32_t>(rest.data() - bytes.get());
             std::uint64_t key = 0, value = 0, lsn = 0;
             if (!codec::take_varint(rest, key) || !codec::take_varint(rest, value) || !codec::take_varint(rest, lsn))
                 return false;
@@ -86,7 +86,7 @@ public:
         }
         if (!rest.empty()) return false;
         bytes_ = std::move(bytes);
-        slots_ = std::move(slots);
+        slots_ = std::move(slot_array);
         size_ = static_cast<std::uint32_t>(size);
         count_ = count;
         lowest_ = lowest;

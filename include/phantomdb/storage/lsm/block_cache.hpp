@@ -66,7 +66,7 @@ struct pinned_block {
 /// Any thread.
 class block_cache {
 public:
-    using slots = std::vector<block_slot>;
+    using slot_list = std::vector<block_slot>;
 
     explicit block_cache(std::uint64_t budget) : budget_(budget) {}
     block_cache(block_cache const&) = delete;
@@ -111,7 +111,7 @@ public:
 
     /// Takes back the slots of a run nobody reads from any more; blocks that are still pinned stay until they are not.
     /// Takes no memory: what is retired comes in a list of its own.
-    void retire(std::list<slots> retired) noexcept {
+    void retire(std::list<slot_list> retired) noexcept {
         if (retired.empty() || retired.front().empty()) return;
         block_slot const* const low = retired.front().data();
         block_slot const* const high = low + retired.front().size();
@@ -128,7 +128,7 @@ public:
     /// Frees what `retire` had to leave.
     void sweep() {
         std::lock_guard const hold(retired_mutex_);
-        std::erase_if(retired_, [&](slots& s) { return drop(s); });
+        std::erase_if(retired_, [&](slot_list& s) { return drop(s); });
     }
 
     void set_budget(std::uint64_t budget) {
@@ -177,7 +177,7 @@ private:
         }
     }
     /// Whether all blocks could be dropped.
-    bool drop(slots& from) {
+    bool drop(slot_list& from) {
         bool all = true;
         for (block_slot& slot : from) {
             block taken;
@@ -194,7 +194,7 @@ private:
     std::atomic<std::uint64_t> bytes_{0}, misses_{0};
     part parts_[part_count];
     std::mutex retired_mutex_;
-    std::list<slots> retired_;
+    std::list<slot_list> retired_;
 };
 
 }  // namespace phantomdb::storage::lsm

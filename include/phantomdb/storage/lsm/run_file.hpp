@@ -62,12 +62,12 @@ public:
         if (index_.size() > 0 && index_.last(index_.size() - 1) != properties_.greatest)
             throw wrong(offset, "The index");
         // The slots of the blocks are followed by those of the key blocks, and then by those of the pieces.
-        std::size_t slots = groups_.empty() ? index_.size() : 2 * index_.size();
+        std::size_t slot_count = groups_.empty() ? index_.size() : 2 * index_.size();
         for (columnar::group_info const& group : groups_) {
             if (!matches_index(group)) throw wrong(offset, "The index");
-            first_piece_slots_.push_back(std::exchange(slots, slots + group.pieces.size()));
+            first_piece_slots_.push_back(std::exchange(slot_count, slot_count + group.pieces.size()));
         }
-        slots_.emplace_back(slots);
+        slots_.emplace_back(slot_count);
     }
     run_file(run_file const&) = delete;
     run_file& operator=(run_file const&) = delete;
@@ -79,8 +79,9 @@ public:
     span_set const& spans() const { return spans_; }
     std::string const& path() const { return path_; }
     std::uint64_t memory_bytes() const {
-        std::size_t const slots = slots_.front().size(), pieces = groups_.empty() ? 0 : slots - 2 * index_.size();
-        return index_.memory_bytes() + filter_.bytes() + slots * sizeof(block_slot) +
+        std::size_t const slot_count = slots_.front().size(),
+                          pieces = groups_.empty() ? 0 : slot_count - 2 * index_.size();
+        return index_.memory_bytes() + filter_.bytes() + slot_count * sizeof(block_slot) +
                pieces * sizeof(columnar::piece_info);
     }
 
@@ -274,8 +275,9 @@ private:
     bloom_filter filter_;
     span_set spans_;
     std::vector<columnar::group_info> groups_;
-    std::vector<std::size_t> first_piece_slots_;   // There is one for each group.
-    mutable std::list<block_cache::slots> slots_;  // one; in a list, so that the cache can take it over without memory
+    std::vector<std::size_t> first_piece_slots_;  // There is one for each group.
+    mutable std::list<block_cache::slot_list>
+        slots_;  // one; in a list, so that the cache can take it over without memory
 };
 
 }  // namespace phantomdb::storage::lsm

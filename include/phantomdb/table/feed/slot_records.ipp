@@ -12,12 +12,12 @@
 namespace phantomdb::exec {
 
 std::map<std::string, slot_record> stored_slots(sql_view const& view) {
-    std::map<std::string, slot_record> slots;
+    std::map<std::string, slot_record> records;
     std::string const first = slot_key({});
     auto scan = view.scan(first, slot_key("\xff"));
     for (storage::slice entry; scan.next(entry);)
-        slots.emplace(entry.key.substr(first.size()), codec::unpack<slot_record>(entry.value));
-    return slots;
+        records.emplace(entry.key.substr(first.size()), codec::unpack<slot_record>(entry.value));
+    return records;
 }
 
 logical_lsn slot_horizon(sql_view const& view) {

@@ -79,7 +79,7 @@ struct function_rows {
             context.call.memory.reset();
             return signal == flow_signal::more;
         };
-        auto emit = [&](std::span<nullable_datum const> columns) {
+        auto on_row = [&](std::span<nullable_datum const> columns) {
             // A routine emits no cells where its next row has side effects, which have to wait until that row is wanted.
             if (columns.empty() && function == function_id::routine_rows) return out.size() == 0 || pass();
             for (std::size_t i = 0; i < columns.size() && i < types.size(); ++i) {
@@ -91,7 +91,7 @@ struct function_rows {
             out.next_row();
             return out.full() ? pass() : signal == flow_signal::more;
         };
-        row_function_of(function)(own.call, {cells.data(), inputs.data(), cells.size()}, emit);
+        row_function_of(function)(own.call, {cells.data(), inputs.data(), cells.size()}, on_row);
         if (signal == flow_signal::stop || out.size() == 0) return signal;
         return sink(out.take());
     }
