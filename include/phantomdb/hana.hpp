@@ -6,6 +6,8 @@
 
 #include <phantomdb/phantomdb.hpp>
 
+#pragma push_macro("Bool")  // X11 defines this macro, and Hana uses the name.
+#undef Bool
 #include <boost/hana/accessors.hpp>
 #include <boost/hana/at_key.hpp>
 #include <boost/hana/concept/struct.hpp>
@@ -16,6 +18,7 @@
 #include <boost/hana/pair.hpp>
 #include <boost/hana/string.hpp>
 #include <boost/hana/tuple.hpp>
+#pragma pop_macro("Bool")
 
 #include <cstddef>
 #include <tuple>

@@ -26,6 +26,7 @@ PROJECT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = "tests/compilers/programs"
 ENGINE = "include/phantomdb/phantomdb.ipp"
 HASH_JOIN = [f"{PROGRAMS}/hash_join.cpp"]
+MACROS_FIRST = f"{PROGRAMS}/macros_first.cpp"
 OPTIONS = ("-Wall", "-Wextra", "-Werror", "-Iinclude", "-DPHANTOMDB_HAS_LZ4", "-DPHANTOMDB_HAS_ZSTD")
 STANDARDS = {"20": "-std=c++20", "23": "-std=c++2b"}  # clang 16 does not know the name c++23.
 
@@ -42,7 +43,7 @@ class Build:
     def report(self, step: str, problem: str) -> bool:
         print(f"{self.compiler.name} C++{self.standard}, {step}: {'FAILED' if problem else 'passed'}", flush=True)
         if problem:
-            print(problem[:20_000], flush=True)
+            print(*(line[:500] for line in problem.splitlines()[:1000]), sep="\n", flush=True)  # Template names can fill pages.
             self.failures += 1
         return not problem
 
@@ -61,7 +62,9 @@ class Build:
         launcher = ["ccache"] if shutil.which("ccache") else []
         command = [*launcher, self.compiler.program, STANDARDS[self.standard], *OPTIONS, *self.compiler.compile_options, *options]
         output = self.object_of(source)
-        return self.run(" ".join((source, *options)), [*command, "-MD", "-MF", f"{output}.d", "-c", "-x", "c++", source, "-o", output])
+        if "-fsyntax-only" not in options:
+            command.append("-c")
+        return self.run(" ".join((source, *options)), [*command, "-MD", "-MF", f"{output}.d", "-x", "c++", source, "-o", output])
 
     def link_and_run(self, name: str, sources: list[str]) -> None:
         """Requires the objects of the sources and of the engine."""
@@ -73,11 +76,13 @@ class Build:
 
 def short_form(build: Build) -> None:
     build.compile(*HASH_JOIN, "-fsyntax-only")
+    build.compile(MACROS_FIRST, "-fsyntax-only")
 
 
 def syntax_form(build: Build) -> None:
-    for source in (ENGINE, *(f"examples/{path.name}" for path in sorted((PROJECT / "examples").glob("*.cpp")))):
-        build.compile(source, "-fsyntax-only")
+    for path in sorted((PROJECT / "examples").glob("*.cpp")):
+        build.compile(f"examples/{path.name}", "-fsyntax-only")
+    build.compile(ENGINE, "-fsyntax-only", "-include", f"{PROGRAMS}/foreign_macros.inc")
     short_form(build)
 
 

@@ -9,8 +9,11 @@
 #include <phantomdb/schema/column_type.hpp>
 #include <phantomdb/schema/plain_struct.hpp>
 
+#pragma push_macro("Bool")  // X11 defines this macro, and Hana uses the name.
+#undef Bool
 #include <boost/hana/accessors.hpp>
 #include <boost/hana/adapt_struct.hpp>
+#pragma pop_macro("Bool")
 
 #include <array>
 #include <cstddef>
