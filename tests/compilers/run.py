@@ -26,6 +26,7 @@ PROJECT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAMS = "tests/compilers/programs"
 ENGINE = "include/phantomdb/phantomdb.ipp"
 HASH_JOIN = [f"{PROGRAMS}/hash_join.cpp"]
+SEVERAL_FILES = [f"{PROGRAMS}/several_files/{name}.cpp" for name in ("main", "stock")]
 MACROS_FIRST = f"{PROGRAMS}/macros_first.cpp"
 OPTIONS = ("-Wall", "-Wextra", "-Werror", "-Iinclude", "-DPHANTOMDB_HAS_LZ4", "-DPHANTOMDB_HAS_ZSTD")
 STANDARDS = {"20": "-std=c++20", "23": "-std=c++2b"}  # clang 16 does not know the name c++23.
@@ -73,9 +74,19 @@ class Build:
         if self.run(f"link {name}", [self.compiler.program, *objects, *self.compiler.link_options, "-pthread", "-o", program]):
             self.run(f"run {name}", [program], self.folder)
 
+    def check_references(self, namespace: str, sources: list[str]) -> None:
+        """Checks that the objects define all that they use of a namespace. Unlike linking, this needs no engine."""
+        listing = subprocess.check_output(["nm", "--extern-only", *map(self.object_of, sources)], text=True)
+        symbols = [line.split()[-2:] for line in listing.splitlines() if f" _ZN{len(namespace)}{namespace}" in line]
+        used = {name for kind, name in symbols if kind == "U"}
+        undefined = used - {name for kind, name in symbols if kind != "U"}
+        self.report(f"references to the namespace {namespace}", "\n".join(sorted(undefined)) if used else "No file uses another.")
+
 
 def short_form(build: Build) -> None:
     build.compile(*HASH_JOIN, "-fsyntax-only")
+    if all([build.compile(source) for source in SEVERAL_FILES]):
+        build.check_references("packing_list", SEVERAL_FILES)
     build.compile(MACROS_FIRST, "-fsyntax-only")
 
 
@@ -89,7 +100,7 @@ def syntax_form(build: Build) -> None:
 def long_form(build: Build) -> None:
     syntax_form(build)
     has_engine = build.compile(ENGINE, "-O2")
-    for name, sources in {"hash_join": HASH_JOIN}.items():
+    for name, sources in {"hash_join": HASH_JOIN, "several_files": SEVERAL_FILES}.items():
         if all([build.compile(source, "-O2") for source in sources]) and has_engine:
             build.link_and_run(name, sources)
 

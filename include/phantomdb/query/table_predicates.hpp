@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/query/lower.hpp>
+#include <phantomdb/query/predicate_type.hpp>
 
 #include <string_view>
 
@@ -60,29 +61,39 @@ constexpr wording problem_of_predicate(table_shape const& table, std::string_vie
 
 }  // namespace query
 
-/// Option of a table: a CHECK constraint. A row for which the constant `Condition` is false throws `check_violation`.
-template <fixed_string Name, auto const& Condition>
-struct check_constraint {
-    static constexpr check_shape shape{Name.view(), Condition.terms};
+namespace detail {
+
+template <fixed_string Name, class Predicate>
+struct check_constraint_option {
+    static constexpr check_shape shape{Name.view(), Predicate::terms};
     static constexpr wording problem_in(table_shape const& table) {
-        return query::problem_of_predicate(table, Name.view(), Condition.terms);
+        return query::problem_of_predicate(table, Name.view(), Predicate::terms);
     }
 };
 
-/// Option of a table: an `index` or a `unique_index` of the rows for which the constant `Condition` holds. A query uses it
-/// if its conditions include that one.
-template <class Index, auto const& Condition>
-struct partial {
+template <class Index, class Predicate>
+struct partial_index_option {
     static_assert(!Index::shape.name.empty(), "phantomdb: partial takes an index or a unique_index");
     using owners = typename Index::owners;
-    static constexpr key_shape restricted(key_shape key) { return key.predicate = Condition.terms, key; }
+    static constexpr key_shape restricted(key_shape key) { return key.predicate = Predicate::terms, key; }
     static constexpr key_shape shape = restricted(Index::shape);
     template <class Record>
     static constexpr key_shape shape_in = restricted(Index::template shape_in<Record>);
     static constexpr wording problem_in(table_shape const& table) {
         if (wording problem = detail::problem_of_option<Index>(table); !problem.empty()) return problem;
-        return query::problem_of_predicate(table, shape.name, Condition.terms);
+        return query::problem_of_predicate(table, shape.name, Predicate::terms);
     }
 };
+
+}  // namespace detail
+
+/// Option of a table: a CHECK constraint. A row for which the constant `Condition` is false throws `check_violation`.
+template <fixed_string Name, auto const& Condition>
+using check_constraint = detail::check_constraint_option<Name, query::predicate_type<Condition>>;
+
+/// Option of a table: an `index` or a `unique_index` of the rows for which the constant `Condition` holds. A query uses it
+/// if its conditions include that one.
+template <class Index, auto const& Condition>
+using partial = detail::partial_index_option<Index, query::predicate_type<Condition>>;
 
 }  // namespace phantomdb
