@@ -136,6 +136,7 @@
 #include <phantomdb/instance/backup.ipp>
 #include <phantomdb/instance/configuration.ipp>
 #include <phantomdb/instance/data_directory.ipp>
+#include <phantomdb/instance/directory_engine.ipp>
 #include <phantomdb/instance/encryption.ipp>
 #include <phantomdb/instance/index_packing.ipp>
 #include <phantomdb/instance/prepared_transactions.ipp>
@@ -189,6 +190,7 @@
 #include <phantomdb/table/constraints/check_queue.ipp>
 #include <phantomdb/table/constraints/constraint_checks.ipp>
 #include <phantomdb/table/constraints/deferrable_keys.ipp>
+#include <phantomdb/table/constraints/domain_rules.ipp>
 #include <phantomdb/table/constraints/exclusion.ipp>
 #include <phantomdb/table/constraints/exclusion_locks.ipp>
 #include <phantomdb/table/constraints/exclusion_search.ipp>

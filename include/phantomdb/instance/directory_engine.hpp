@@ -15,7 +15,7 @@
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/instance/simulation_hooks.hpp>
 #include <phantomdb/instance/transaction_ids.hpp>
-#include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/mvcc/shard_fwd.hpp>
 #include <phantomdb/table/constraints/domain_rules.hpp>
 #include <phantomdb/table/constraints/table_rules.hpp>
 #include <phantomdb/table/row_numbers.hpp>
@@ -49,49 +49,23 @@ class cluster_node;  // instance/cluster_node.hpp
 
 struct data_directory::engine {
     /// Without any part yet: `use` and `read_catalog` put them in.
-    engine() = default;
-    explicit engine(std::unique_ptr<mvcc::local_shard> opened) {
-        use(std::move(opened));
-        read_catalog();
-        packing.enable(true);
-    }
+    engine();
+    explicit engine(std::unique_ptr<mvcc::local_shard> opened);
     engine(engine const&) = delete;
     engine& operator=(engine const&) = delete;
-    ~engine() {
-        packing.stop();
-        node.reset();  // It hands leadership over, so the replica must still run.
-        sql_part.reset();
-        close();
-        if (!temporary.empty()) env::remove_tree(temporary);
-    }
+    ~engine();
 
-    void use(std::unique_ptr<mvcc::local_shard> opened) {
-        shard = std::move(opened);
-        host = shard.get();
-        facts.spill = host->spill_account();
-    }
+    void use(std::unique_ptr<mvcc::local_shard> opened);
     /// Reads the catalog, or makes that of an empty directory. `add_system`: as of `stored_catalog`.
-    void read_catalog(std::function<void(schema::catalog_edit&)> add_system = {}) {
-        catalog.emplace([this] { return begin({}); }, std::move(add_system));
-        sequences.emplace([this](mvcc::transaction_options how) { return begin(how); });
-        heed_prepared_transactions(*this);
-    }
-    void close() {
-        packing.stop();
-        host = nullptr;
-        shard.reset();
-    }
+    void read_catalog(std::function<void(schema::catalog_edit&)> add_system = {});
+    void close();
 
-    exec::sql_transaction begin(mvcc::transaction_options const& options) {
-        return shard ? shard->begin(options) : begin_simulated(options);
-    }
+    exec::sql_transaction begin(mvcc::transaction_options const& options);
     /// Returns the result of `txid_current`.
     std::int64_t shown_id_of(exec::sql_transaction const& transaction) {
         return static_cast<std::int64_t>(shard ? shown_ids.id_of(*shard, transaction.id()) : transaction.id());
     }
-    void checkpoint() {
-        if (!simulation) shard->checkpoint();
-    }
+    void checkpoint();
     /// What is committed now, to read without a transaction. No lock, no memory.
     exec::sql_view view() const { return {host->newest(), {}, nullptr}; }
 

@@ -4,6 +4,7 @@
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/storage/sealed_lines.hpp>
 
 namespace phantomdb::encryption {

@@ -4,6 +4,7 @@
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 
 #include <algorithm>
 #include <set>

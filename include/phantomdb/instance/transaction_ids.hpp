@@ -7,7 +7,7 @@
 ///     17 · 'e'    →  the number of epochs that have been taken
 #pragma once
 
-#include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/mvcc/shard_fwd.hpp>
 
 #include <cstdint>
 #include <map>

@@ -5,6 +5,7 @@
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/instance/transaction_ids.hpp>
 #include <phantomdb/mvcc/held_records.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 
 #include <algorithm>

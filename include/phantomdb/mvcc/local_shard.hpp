@@ -9,8 +9,6 @@
 
 namespace phantomdb::mvcc {
 
-using local_shard = shard<storage::database_store, storage::any_log>;
-
 // The shard is compiled once, in local_shard.ipp.
 extern template class shard<storage::database_store, storage::any_log>;
 

@@ -35,6 +35,7 @@
 #include <phantomdb/mvcc/engine_moves.hpp>
 #include <phantomdb/mvcc/feed_clock.hpp>
 #include <phantomdb/mvcc/held_transactions.hpp>
+#include <phantomdb/mvcc/shard_fwd.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/mvcc/staging/merger.hpp>
 #include <phantomdb/mvcc/store_maintenance.hpp>
@@ -64,7 +65,7 @@
 namespace phantomdb::mvcc {
 
 /// One store with one log in one directory. All members from any thread. Transactions must be gone before it is.
-template <storage::ordered_store Store, class Log, env::environment Environment = env::native>
+template <storage::ordered_store Store, class Log, env::environment Environment>
 class shard final : public transaction_host<Store> {
 public:
     using store_type = Store;

@@ -7,6 +7,7 @@
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/instance/sagas/progress.hpp>
 #include <phantomdb/instance/sagas/threads.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 
 #include <new>
 #include <optional>

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/replication/subscription_records.hpp>
 #include <phantomdb/sql/session/statement_text.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
+#include <phantomdb/value/array.hpp>
 #include <phantomdb/value/document_builder.hpp>
 
 #include <algorithm>

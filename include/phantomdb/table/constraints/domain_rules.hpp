@@ -1,12 +1,8 @@
 /// @file Defines `domain_rules`: what a domain asks of values that are cast to it.
 #pragma once
 
-#include <phantomdb/functions/bytes.hpp>
-#include <phantomdb/functions/domain_error.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/schema/implied_types.hpp>
 #include <phantomdb/table/row_program.hpp>
-#include <phantomdb/value/array_forms.hpp>
 
 #include <cstdint>
 #include <map>
@@ -22,29 +18,12 @@ namespace phantomdb::exec {
 /// Of one version of a domain, without those that it is made over. Immutable.
 class domain_rules {
 public:
-    explicit domain_rules(std::shared_ptr<schema::type_descriptor const> domain) : domain_(std::move(domain)) {
-        for (auto const& check : domain_->domain->checks) checks_.push_back(row_program::of(check.code));
-    }
+    explicit domain_rules(std::shared_ptr<schema::type_descriptor const> domain);
 
     std::shared_ptr<schema::type_descriptor const> const& domain() const { return domain_; }
 
     /// 23502, 23514; the error speaks of the domain as `shown`.
-    void require(call_context& call, nullable_datum const& value, std::string const& shown) const {
-        schema::domain_descriptor const& said = *domain_->domain;
-        if (value.null && said.value.not_null) throw outside_domain(shown, {});
-        std::uint8_t const null = value.null;
-        for (std::size_t i = 0; i < checks_.size(); ++i) {
-            if (!checks_[i]) {
-                throw error(errc::feature_not_supported,
-                            "check constraint \"" + said.checks[i].name + "\" cannot be computed in a cast")
-                    .with_hint(
-                        "Cast to the domain's base type: what is stored in a column of the domain is checked all the "
-                        "same.");
-            }
-            nullable_datum const held = checks_[i]->run(call, {&value.value, &null});
-            if (!held.null && held.value.i == 0) throw outside_domain(shown, said.checks[i].name);
-        }
-    }
+    void require(call_context& call, nullable_datum const& value, std::string const& shown) const;
 
 private:
     std::shared_ptr<schema::type_descriptor const> domain_;
@@ -55,43 +34,12 @@ private:
 class domain_cache {
 public:
     /// Throws unless the value is one of the domain with this id.
-    void require(schema::catalog const& catalog, schema::object_id id, call_context& call,
-                 nullable_datum const& value) {
-        // Conditions may cast to domains, to their own even.
-        thread_local int depth = 0;
-        struct entered {
-            entered() { ++depth; }
-            ~entered() { --depth; }
-        } const here;
-        constexpr int deepest = 50;
-        if (depth > deepest) {
-            throw error(errc::statement_too_complex, "stack depth limit exceeded")
-                .with_hint("The conditions of a domain cast to the domain itself.");
-        }
-        if (schema::element_domain(catalog, id)) {
-            if (value.null) return;
-            for (nullable_datum const& element : values_of_array(value.value.t))
-                require(catalog, id - 1, call, element);
-            return;
-        }
-        auto const domain = catalog.type(id);
-        if (!domain || !domain->domain) throw error(errc::undefined_object, "the domain does not exist any more");
-        require(catalog, domain, call, value, functions::detail::quoted_identifier(domain->labels.name));
-    }
+    void require(schema::catalog const& catalog, schema::object_id id, call_context& call, nullable_datum const& value);
 
 private:
     void require(schema::catalog const& catalog, std::shared_ptr<schema::type_descriptor const> const& domain,
-                 call_context& call, nullable_datum const& value, std::string const& shown) {
-        if (auto const below = catalog.type(domain->domain->over)) require(catalog, below, call, value, shown);
-        else if (domain->domain->over != 0) require(catalog, domain->domain->over, call, value);
-        of(domain)->require(call, value, shown);
-    }
-    std::shared_ptr<domain_rules const> of(std::shared_ptr<schema::type_descriptor const> const& domain) {
-        std::lock_guard const hold(mutex_);
-        auto& known = rules_[domain->id];
-        if (!known || known->domain() != domain) known = std::make_shared<domain_rules const>(domain);
-        return known;
-    }
+                 call_context& call, nullable_datum const& value, std::string const& shown);
+    std::shared_ptr<domain_rules const> of(std::shared_ptr<schema::type_descriptor const> const& domain);
 
     std::mutex mutex_;
     std::map<schema::object_id, std::shared_ptr<domain_rules const>> rules_;
