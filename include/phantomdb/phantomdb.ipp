@@ -156,7 +156,9 @@
 #include <phantomdb/instance/transaction_context.ipp>
 #include <phantomdb/instance/transaction_ids.ipp>
 #include <phantomdb/mvcc/bulk_locks.ipp>
+#include <phantomdb/mvcc/commit_queue.ipp>
 #include <phantomdb/mvcc/local_shard.ipp>
+#include <phantomdb/mvcc/lock_table.ipp>
 #include <phantomdb/mvcc/lock_table_bulk.ipp>
 #include <phantomdb/mvcc/row_joiner.ipp>
 #include <phantomdb/mvcc/staging/commit_writer.ipp>

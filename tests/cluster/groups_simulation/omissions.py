@@ -81,9 +81,9 @@ OMISSIONS: dict[str, list[Edit]] = {
         replace("transaction_commit.ipp", "for (auto const& [group, read] : snapshot->reads()) {",
                 "for (auto const& [group, read] : snapshot->reads()) { if (OMIT && !orders.contains(group)) continue;")],
     "validation_ignores_prepared": [
-        falsify("mvcc/commit_queue.hpp", "other->may_be_committed"),
-        skip("mvcc/commit_queue.hpp", "refuse_if_read(footprint->reads, other->writes,")],
-    "prepared_reads_unprotected": [skip("mvcc/commit_queue.hpp", "refuse_if_read(other->reads, writes,")],
+        falsify("mvcc/commit_queue.ipp", "other->may_be_committed"),
+        skip("mvcc/commit_queue.ipp", "refuse_if_read(footprint->reads, other->writes,")],
+    "prepared_reads_unprotected": [skip("mvcc/commit_queue.ipp", "refuse_if_read(other->reads, writes,")],
     "new_leader_forgets_locks": [
         replace("mvcc/held_transactions.hpp", "highest = std::max(highest, label.transaction);",
                 "highest = std::max(highest, label.transaction);"
