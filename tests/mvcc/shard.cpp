@@ -1,4 +1,5 @@
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/mvcc/shard_definitions.hpp>
 #include <phantomdb/sim/environment.hpp>
 #include <phantomdb/storage/btree/btree_store.hpp>
 

@@ -1,4 +1,4 @@
-#include <phantomdb/mvcc/shard.hpp>
+#include <phantomdb/mvcc/shard_definitions.hpp>
 #include <phantomdb/sim/environment.hpp>
 #include <phantomdb/storage/btree/btree_store.hpp>
 

@@ -1,7 +1,7 @@
 /// @file Defines `database`, the face under which every store and log is tortured, and the models of it.
 #pragma once
 
-#include <phantomdb/mvcc/shard.hpp>
+#include <phantomdb/mvcc/shard_definitions.hpp>
 #include <phantomdb/sim/environment.hpp>
 #include <phantomdb/storage/local_log.hpp>
 #include <phantomdb/storage/persistent_store.hpp>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/mvcc/shard_definitions.hpp>
 
 #include <optional>
 #include <span>

@@ -18,13 +18,13 @@
 ///
 /// Mutexes, in the order in which they are taken: maintenance, moves, checkpoints, applying, held transactions, the queue of commits.
 /// That of the background is held alone.
+///
+/// Code that instantiates a shard other than `local_shard` includes mvcc/shard_definitions.hpp.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/config.hpp>
 #include <phantomdb/base/late_pointer.hpp>
-#include <phantomdb/env/heap.hpp>
-#include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/mvcc/applier.hpp>
 #include <phantomdb/mvcc/background_work.hpp>
@@ -35,6 +35,7 @@
 #include <phantomdb/mvcc/engine_moves.hpp>
 #include <phantomdb/mvcc/feed_clock.hpp>
 #include <phantomdb/mvcc/held_transactions.hpp>
+#include <phantomdb/mvcc/lock_table.hpp>
 #include <phantomdb/mvcc/shard_fwd.hpp>
 #include <phantomdb/mvcc/shard_options.hpp>
 #include <phantomdb/mvcc/staging/merger.hpp>
@@ -89,14 +90,7 @@ public:
     shard& operator=(shard const&) = delete;
 
     /// Ends after a last sync. What is committed is safe without it.
-    ~shard() override {
-        enrollment_.reset();
-        background_.stop();
-        try {
-            log_->wait_durable(log_->last());
-        } catch (std::exception const&) {  // the commits that asked for durability have been told
-        }
-    }
+    ~shard() override;
 
     transaction_type begin(transaction_options options = {}) {
         return transaction_type(*this, new_transaction_id(), options);
@@ -115,24 +109,10 @@ public:
 
     /// Makes the store durable as it is and drops the log below. Commits go on meanwhile. One at a time; a second caller waits.
     /// Where the store is in memory, only the log is made durable.
-    void checkpoint() {
-        if (!is_in_files()) sync();
-        else if constexpr (in_files) checkpoints_.write(*log_);
-        give_back_memory();
-    }
+    void checkpoint();
 
     /// Lets the store tidy up, and moves what it would rather have elsewhere; returns when there is nothing left to do.
-    void maintain() {
-        if (options_.in_memory) return;
-        auto const one = maintenance_.turn();
-        do {
-            if constexpr (in_files) maintenance_.catch_up();
-        } while (stages && is_writer() && !background_.is_stopping() && merger_.step(epoch()));
-        if constexpr (has_engines) {
-            if (moves_online())
-                moves_.follow_advice(environment_.steady_now(), [this] { return background_.is_stopping(); });
-        }
-    }
+    void maintain();
 
     /// False where the log is a group's: what a move copies is in no log, so the other nodes would not have it.
     bool moves_online() const { return !log_applies(); }
@@ -168,16 +148,7 @@ public:
     /// Puts in force what can change while the shard is open: when checkpoints are written, what the background may write, the
     /// memory for changes of the LSM engine, and whether files of the log are used again. The cache (but for its share), and whether files are synced,
     /// stay as they were opened. Throws io_error where a file that is not to be used again cannot be removed.
-    void tune(store_tuning const& tuning) {
-        checkpoints_.let_log_grow(tuning.checkpoint_log_bytes);
-        background_.set_checkpoint_timeout(std::chrono::seconds(tuning.checkpoint_seconds));
-        if constexpr (requires { store_.tune(tuning.store); }) {
-            if (is_in_files()) store_.tune(tuning.store);
-        }
-        background_.wake();  // a checkpoint may be due by now
-        if constexpr (requires { log_->keep_spares(std::size_t{}); })
-            log_->keep_spares(tuning.recycle_log ? tuning.recycled_segments : 0);
-    }
+    void tune(store_tuning const& tuning);
 
     /// How many checkpoints the store has seen: what commits before one have replaced, the one after it does not keep.
     std::uint64_t checkpoints() const { return checkpoints_.count(); }
@@ -189,12 +160,7 @@ public:
     }
 
     /// Reads the files of the store and the log and reports what is wrong with them. Commits go on meanwhile.
-    void verify(storage::verification const& to) const {
-        if constexpr (in_files) {
-            if (is_in_files()) store_.verify(to);
-        }
-        if constexpr (requires { log_->verify(to); }) log_->verify(to);
-    }
+    void verify(storage::verification const& to) const;
 
     /// Syncs what was committed with `synchronous` false.
     void sync() { log_->wait_durable(log_->last()); }
@@ -203,25 +169,7 @@ public:
         if (!log_applies()) log_->wait_durable(lsn);
     }
 
-    shard_statistics statistics() const {
-        shard_statistics s;
-        s.commits = commits_.load(std::memory_order_relaxed);
-        s.rollbacks = rollbacks_.load(std::memory_order_relaxed);
-        s.serialization_failures = queue_.serialization_failures();
-        s.deadlocks = locks_.deadlocks();
-        s.locked_keys = locks_.locked_keys();
-        s.checkpoints = checkpoints_.count();
-        s.replayed = replayed_;
-        s.moves = moves_.count();
-        if constexpr (requires { store_.statistics(); }) {
-            s.store = store_.statistics();
-            s.memory_bytes = s.store.memory_bytes;
-        } else if constexpr (requires { store_.memory_bytes(); }) {
-            s.memory_bytes = store_.memory_bytes();
-        }
-        s.log = log_->statistics();
-        return s;
-    }
+    shard_statistics statistics() const;
 
     Environment& environment() { return environment_; }
     std::string const& directory() const { return directory_; }
@@ -311,20 +259,10 @@ public:
 
     /// Applies what the log hands over, in its order and above what was applied before, and makes it visible. Throws what the store
     /// throws; then nothing more can be applied until the database is opened again.
-    void apply_log(std::span<storage::logged_batch const> batches) {
-        if (epoch() == 0) held_.forget_all();
-        applier_.apply_log(batches);
-        announce_feed();
-        if (checkpoints_.is_log_long(*log_)) background_.wake();
-    }
+    void apply_log(std::span<storage::logged_batch const> batches);
 
     /// This process is the only one that appends, from now on and until the epoch ends; everything before is applied.
-    void begin_epoch() {
-        if (continues_epoch_.exchange(false)) return;
-        queue_.begin_epoch();
-        merger_.note_work();
-        restore_held();
-    }
+    void begin_epoch();
 
     /// Puts the content of an image in the place of all there is, visible in one step, as of `lsn`: that of the image, or of what
     /// came behind it in the log and is no batch. It was verified, and `lsn` is above `store().applied()`. Where this is
@@ -342,22 +280,9 @@ public:
     /// See `engine_moves::try_pause`.
     [[nodiscard]] std::unique_lock<std::mutex> try_pause_moves() { return moves_.try_pause(); }
     /// Syncs and applies all that the log has, and returns its last LSN. The log must not accept any more commits.
-    storage::lsn_type drain_commits() {
-        queue_.await_entering();
-        storage::lsn_type const last = log_->last();
-        log_->wait_durable(last);
-        applier_.apply_up_to(last, *log_);
-        return last;
-    }
+    storage::lsn_type drain_commits();
     /// Installs the filter of a node. The next `begin_epoch` keeps the locks and the history of open transactions.
-    void continue_in_group(std::unique_ptr<store_filter<Store>> filter) {
-        auto const paused = applier_.pause();
-        filter->open(store_);
-        applier_.use_filter(*filter);
-        filter_.prepare(std::move(filter));
-        filter_.publish();
-        continues_epoch_ = true;
-    }
+    void continue_in_group(std::unique_ptr<store_filter<Store>> filter);
 
     /// Nothing is applied while the caller keeps this.
     [[nodiscard]] std::unique_lock<std::mutex> pause_applying() { return applier_.pause(); }
@@ -387,111 +312,23 @@ private:
     }
 
     shard(std::string directory, shard_options options, Environment environment,
-          std::unique_ptr<store_filter<Store>> filter)
-        : environment_(std::move(environment)),
-          directory_(std::move(directory)),
-          options_(std::move(options)),
-          lock_(lock_directory(environment_, directory_, options_.open_log != nullptr)),
-          store_(open_store()),
-          filter_(std::move(filter)),
-          locks_(options_.describe_key),
-          applier_(store_, queue_, changes_, options_.around_foreign, filter_.get()),
-          checkpoints_(store_, options_.checkpoint_log_bytes),
-          moves_(*this, store_, applier_, checkpoints_, options_.advice),
-          background_(duties(), options_.on_background_event, options_.checkpoint_timeout) {
-        replay();
-        if constexpr (stages) applier_.find_staged();
-        storage::lsn_type const applied = log_applies() ? store_.applied() : log_->last();
-        queue_.begin_behind(applied);
-        // What was replayed is in no checkpoint yet.
-        checkpoints_.begin_behind(applied - std::min<storage::lsn_type>(applied, replayed_ > 0));
-        if constexpr (has_engines) {
-            if (!log_applies()) {
-                moves_.give_up_interrupted(
-                    [this](std::exception const& e) { background_.tell_failure(background_task::engine_move, e, {}); });
-            }
-        }
-        if (!log_applies()) restore_held();
-        if (options_.background) background_.start();
-        if constexpr (in_files && has_engines) {
-            auto const reseal = [this](std::uint32_t first_key, function_ref<void()> step) {
-                maintenance_.reseal(first_key, step, [this] { checkpoint(); });
-            };
-            if (is_in_files()) enrollment_ = env::enroll_for_rotation(env::join(directory_, "store"), reseal);
-        }
-    }
+          std::unique_ptr<store_filter<Store>> filter);
 
-    void restore_held() {
-        std::uint64_t const highest = held_.restore(view());
-        for (auto next = next_transaction_.load(); next <= highest;)
-            next_transaction_.compare_exchange_weak(next, highest + 1);
-    }
+    void restore_held();
 
     /// Whether there is more than the log in the directory.
     bool is_in_files() const { return in_files && !options_.in_memory; }
 
-    Store open_store() {
-        if (options_.before_opening) options_.before_opening();
-        if constexpr (std::default_initializable<Store>) {
-            if (options_.in_memory) return Store();
-        }
-        if constexpr (in_files) {
-            storage::store_options options = options_.store;
-            options.before_durable = [this](storage::lsn_type lsn) {
-                if (log_ != nullptr) log_->wait_durable(lsn);
-            };
-            return Store(environment_, env::join(directory_, "store"), options);
-        } else {
-            return Store();
-        }
-    }
+    Store open_store();
 
     /// Opens the log and applies what it has above the checkpoint. Nobody reads meanwhile, so nothing has to be visible before
     /// the end: a page that many commits have changed is copied once.
-    void replay() {
-        storage::lsn_type added = 0;
-        auto const apply_record = [&](storage::lsn_type lsn, std::string_view bytes) {
-            auto batch = storage::write_batch::from_bytes(std::string(bytes));
-            if (filter_ != nullptr) {
-                filter_->add(std::make_shared<storage::write_batch const>(std::move(batch)), lsn);
-                added = lsn;
-            } else if constexpr (applies_in_groups) {
-                store_.add(batch, lsn);
-                added = lsn;
-            } else {
-                store_.apply(batch, lsn);
-            }
-            ++replayed_;
-        };
-        std::string const place = env::join(directory_, "log");
-        if constexpr (has_any_log) {
-            using local = storage::local_kind<storage::local_log<Environment>>;
-            std::unique_ptr<storage::log_kind> log =
-                options_.open_log
-                    ? options_.open_log(store_.applied())
-                    : std::make_unique<local>(environment_, place, options_.log, store_.applied(), apply_record);
-            if (options_.wrap_log && !options_.open_log) log = options_.wrap_log(std::move(log));
-            log_ = std::make_unique<Log>(std::move(log));
-            if (filter_ != nullptr) filter_->open(store_);  // the log has said which node this is
-            if constexpr (requires { store_.whole_from(); }) {
-                // The rest comes from the group; but nobody is to see a store whose engines are of two moments.
-                if (log_->applies() && store_.applied() < store_.whole_from())
-                    log_->repeat(store_.applied() + 1, store_.whole_from(), apply_record);
-            }
-        } else {
-            log_ = std::make_unique<Log>(environment_, place, options_.log, store_.applied(), apply_record);
-        }
-        if (added == 0) return;
-        if (filter_ != nullptr) filter_->publish(added);
-        else if constexpr (applies_in_groups) store_.publish(added);
-    }
+    void replay();
 
     // ---- maintenance ----
 
     /// What large transactions have left free. No more often than there are checkpoints: it is taken again while more of them come.
-    void give_back_memory() {
-        if (freed_much_.exchange(false, std::memory_order_relaxed)) env::trim_heap();
-    }
+    void give_back_memory();
 
     // ---- committing ----
 
@@ -514,35 +351,13 @@ private:
     }
     staging::merger::services merger_services();
 
-    void announce_feed() {
-        if (!feed_.is_awaited()) return;
-        try {
-            feed_.announce(newest_commit_time(store_.snapshot()));
-        } catch (std::exception const&) {  // the commit is made all the same; waiters look again by themselves
-        }
-    }
+    void announce_feed();
 
     void wait_for_log(storage::lsn_type lsn, commit_request const& request);
 
     // ---- in the background ----
 
-    background_work::duties duties() {
-        background_work::duties all;
-        all.sync = [this] { sync(); };
-        all.checkpoint = [this](bool again, bool overdue) {
-            bool const room = checkpoints_.may_make_room(*log_);
-            if (!again && !room && !checkpoints_.is_due(*log_, overdue)) {
-                if (overdue) give_back_memory();
-                return false;
-            }
-            checkpoint();
-            return true;
-        };
-        all.put_off_checkpoint = [this] { checkpoints_.put_off(); };
-        if constexpr (in_files) all.maintain = [this] { maintain(); };
-        all.is_refusing = [this] { return checkpoints_.is_refusing(); };
-        return all;
-    }
+    background_work::duties duties();
 
     Environment environment_;
     std::string directory_;
@@ -578,5 +393,3 @@ private:
 };
 
 }  // namespace phantomdb::mvcc
-
-#include <phantomdb/mvcc/shard_commit.hpp>

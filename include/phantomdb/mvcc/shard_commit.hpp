@@ -1,6 +1,7 @@
-/// @file Defines the members by which a `shard` commits. shard.hpp lists the steps, and includes this file.
+/// @file Defines the members by which a `shard` commits. shard.hpp lists the steps.
 #pragma once
 
+#include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/mvcc/shard.hpp>
 
 namespace phantomdb::mvcc {
@@ -141,6 +142,15 @@ void shard<Store, Log, Environment>::wait_for_log(storage::lsn_type lsn, commit_
             background_.wake();
         }
         throw;
+    }
+}
+
+template <storage::ordered_store Store, class Log, env::environment Environment>
+void shard<Store, Log, Environment>::announce_feed() {
+    if (!feed_.is_awaited()) return;
+    try {
+        feed_.announce(newest_commit_time(store_.snapshot()));
+    } catch (std::exception const&) {  // the commit is made all the same; waiters look again by themselves
     }
 }
 

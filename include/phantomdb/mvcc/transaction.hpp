@@ -21,20 +21,21 @@
 ///
 /// In a cluster with several Raft groups, all of that applies to the root group. A `group_transaction` then decides
 /// which group each lock and each write goes to.
+///
+/// This header defines the short members and those that each row needs. mvcc/shard_definitions.hpp has the others.
 #pragma once
 
 #include <phantomdb/base/assert.hpp>
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/mvcc/feed_records.hpp>
+#include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/leader_link.hpp>
-#include <phantomdb/mvcc/lock_table.hpp>
+#include <phantomdb/mvcc/lock_owner.hpp>
 #include <phantomdb/mvcc/options.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/mvcc/read_view.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
-#include <phantomdb/mvcc/staging/commit_writer.hpp>
-#include <phantomdb/mvcc/staging/records.hpp>
 #include <phantomdb/mvcc/transaction_host.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
@@ -48,6 +49,10 @@
 #include <vector>
 
 namespace phantomdb::mvcc {
+
+namespace staging {
+class commit_writer;
+}  // namespace staging
 
 /// One transaction. Movable; used by one thread at a time. Independent of the kind of log. Must not outlive its host.
 ///
@@ -105,9 +110,7 @@ public:
     }
     /// Throws serialization_failure where the transaction has chosen this node, which has stopped leading since. Its session goes on,
     /// so nothing else would tell it.
-    void require_own_epoch() const {
-        if (is_admitted_ && host_->epoch() != epoch_) throw lock_table::leadership_lost();
-    }
+    void require_own_epoch() const;
     bool is_remote() const { return link_ != nullptr; }
     /// Null unless it is remote; until it ends.
     leader_link* link() const { return link_.get(); }
@@ -152,14 +155,8 @@ public:
     std::size_t root_locks() const {
         return owner_ != nullptr ? owner_->locks() : link_ != nullptr ? link_->locks() : 0;
     }
-    void release_root_locks_since(std::size_t mark) {
-        if (owner_ != nullptr) host_->locks().release_since(*owner_, mark);
-        if (link_ != nullptr) link_->release_since(mark);
-    }
-    bool holds_in_root(std::string_view key, lock_mode mode) const {
-        if (link_ != nullptr) return link_->holds(key, mode);
-        return owner_ != nullptr && host_->locks().holds(*owner_, key, mode);
-    }
+    void release_root_locks_since(std::size_t mark);
+    bool holds_in_root(std::string_view key, lock_mode mode) const;
 
     /// May be changed before the first statement that needs them, as SET TRANSACTION does; the level through `take_first_snapshot`.
     void set_read_only(bool read_only) { options_.read_only = read_only; }
@@ -239,17 +236,10 @@ public:
         return writes_ != nullptr && (writes_->tree.get(key) || writes_->hides(key));
     }
     /// Whether a commit since `seen` has changed or erased `key`. The caller has its lock.
-    bool has_changed_since(view_type const& seen, std::string_view key) const {
-        if (fate_since(seen.base(), key) == row_fate::unchanged) return false;
-        // The merge of a staged commit writes a row again without its lock, even below this transaction's own version.
-        return is_late(key) || !seen.own() || !seen.own()->get(key);
-    }
+    bool has_changed_since(view_type const& seen, std::string_view key) const;
     /// Follows the row that has `key` in `seen` to the transaction's snapshot, as `row_history::follow` does. With
     /// several Raft groups it follows the row to the present.
-    row_history::outcome follow_row(std::string& key, typename Store::snapshot_type const& seen) const {
-        if (group_transaction<Store>* const all = groups()) return all->follow_row(key, seen);
-        return history().follow(key, seen.lsn(), snapshot_.lsn());
-    }
+    row_history::outcome follow_row(std::string& key, typename Store::snapshot_type const& seen) const;
     row_history& history() const { return host_->history(); }
     /// Whether some rows of its snapshot are on other nodes alone.
     bool reads_elsewhere() const { return routed(snapshot_) != nullptr && !routed(snapshot_)->has_all_here(); }
@@ -268,15 +258,7 @@ public:
 
     /// The transaction begins here, at this level, with a new snapshot. Only before it has read or written anything; its locks and
     /// savepoints stay.
-    void take_first_snapshot(isolation level) {
-        PHANTOMDB_ASSERT(!has_writes());
-        if (reads_ != nullptr && link_ == nullptr) host_->end_serializable(id_);
-        reads_.reset();
-        options_.level = level;
-        // Locks are worth something in their own epoch alone.
-        if (owner_ == nullptr && link_ == nullptr && !is_admitted_) epoch_ = host_->epoch();
-        take_snapshot();
-    }
+    void take_first_snapshot(isolation level);
 
     /// Replaces the first snapshot with that of `source`. A SERIALIZABLE transaction must be read-only.
     void adopt_snapshot(view_type const& source) {
@@ -292,13 +274,7 @@ public:
     void erase(std::string_view key) { write(key, {}, erased_mark); }
     /// Erases the keys in [from, to), whoever has written them and whatever the snapshot; empty `to`: to the end. In memory, in the
     /// log and for the store it costs the same however many there are. For what others are kept from by a lock on the whole.
-    void erase_span(std::string_view from, std::string_view to) {
-        writes().erase_span(from, to);
-        std::vector<storage::erased_span> spans;
-        if (writes_->erased != nullptr) spans = writes_->erased->spans();
-        spans.push_back({std::string(from), std::string(to)});
-        writes_->erased = std::make_shared<storage::span_set const>(storage::span_set::of(std::move(spans)));
-    }
+    void erase_span(std::string_view from, std::string_view to);
 
     /// Returns false if `latest` has `key`. Otherwise the caller puts a row there, which is new or has had `old_key`. Statements
     /// that have found a row under one of these keys learn from mvcc/row_history.hpp what became of it.
@@ -327,10 +303,7 @@ public:
         return options_.level != isolation::read_committed && is_freed_since_snapshot(key);
     }
     /// Writes under such a key. Later reads and writes of the key fail with serialization_failure.
-    [[gnu::noinline]] void put_reused(std::string_view key, std::string_view value) {
-        write(key, value, reused_mark);
-        writes_->may_have_reused_keys = true;
-    }
+    [[gnu::noinline]] void put_reused(std::string_view key, std::string_view value);
 
     /// Numbers what the transaction writes to change feeds.
     std::uint32_t next_change_number() { return changes_++; }
@@ -341,31 +314,12 @@ public:
     /// Throws deadlock_detected, lock_not_available, query_canceled.
     /// It is not inlined, so that callers do not compile the lock table again.
     [[gnu::noinline]] bool lock(std::string_view key, lock_mode mode = lock_mode::update,
-                                lock_wait wait = lock_wait::block) {
-        if (collector_ != nullptr && collector_->collect(key, mode, wait)) [[unlikely]]
-            return true;
-        if (group_transaction<Store>* const all = groups()) [[unlikely]]
-            return all->lock(*this, key, mode, wait);
-        if (choose_leader() != nullptr) [[unlikely]] {
-            if (!link_->lock(key, mode, wait, options_.lock_timeout, options_.cancel)) return false;
-        } else if (!host_->locks().acquire(*root_owner(), key, mode, wait,
-                                           std::chrono::milliseconds(options_.lock_timeout.count), options_.cancel)) {
-            return false;
-        }
-        // The key may have moved to another Raft group during the wait.
-        return host_->router() == nullptr || groups() == nullptr || groups()->lock(*this, key, mode, wait);
-    }
+                                lock_wait wait = lock_wait::block);
     /// See `leader_link::lock_free_ones`. Requires `locks_by_calls`.
-    void lock_free_ones(std::span<lock_request const> wanted) {
-        if (groups() == nullptr) link_->lock_free_ones(wanted);
-        if (group_transaction<Store>* const all = groups()) all->lock_free_ones(*this, wanted);
-    }
+    void lock_free_ones(std::span<lock_request const> wanted);
 
     /// Takes a lock beside its holder, which has to be the transaction's own session. Not for a remote transaction.
-    void share_lock(std::string_view key, lock_mode mode) {
-        lock_owner& owner = *root_owner();
-        if (!holds_in_root(key, mode)) host_->locks().impose(owner, key, mode);
-    }
+    void share_lock(std::string_view key, lock_mode mode);
 
     /// Locks a row that the statement has seen, and makes sure that it is still the row it saw: if somebody changed or
     /// removed it since the snapshot, throws `statement_restart` under READ COMMITTED and serialization_failure above.
@@ -388,10 +342,7 @@ public:
     }
 
     /// What `lock_row` throws for a row that has changed, or is gone.
-    [[noreturn]] void refuse_changed_row(bool is_there) const {
-        if (options_.level == isolation::read_committed) throw statement_restart();
-        throw changed_since_snapshot(is_there);
-    }
+    [[noreturn]] void refuse_changed_row(bool is_there) const;
 
     /// How many locks it has taken so far; `release_locks_since` such a mark gives back what came later.
     std::size_t locks() const { return has_joined() ? rare_->groups->locks(*this) : root_locks(); }
@@ -407,17 +358,11 @@ public:
 
     /// Makes sure that what keeps a row from being inserted is something that this transaction can see. Above READ COMMITTED it may not
     /// act on what others have committed since its snapshot: serialization_failure.
-    void require_visible(std::string_view key) const {
-        if (options_.level != isolation::read_committed && is_newer_than_snapshot(key))
-            throw changed_since_snapshot(true);
-    }
+    void require_visible(std::string_view key) const;
 
     /// For `key`, which is taken: serialization_failure where a SERIALIZABLE transaction had looked for it in vain. It could not commit
     /// any more, and begins again where it would give up on a duplicate key.
-    void refuse_taken_since_read(std::string_view key) const {
-        if (reads_ != nullptr && reads_->contains(key) && is_newer_than_snapshot(key))
-            throw changed_since_snapshot(true);
-    }
+    void refuse_taken_since_read(std::string_view key) const;
 
     // ---- values that are computed at the commit: mvcc/late_writes.hpp ----
 
@@ -441,14 +386,7 @@ public:
         return savepoints_.size() - 1;
     }
     /// Undoes every write since `savepoint`, which stays; later savepoints are gone. Locks are kept. O(pages changed since).
-    void rollback_to(savepoint_type savepoint) {
-        PHANTOMDB_ASSERT(savepoint < savepoints_.size());
-        savepoints_.resize(savepoint + 1);
-        if (late_ != nullptr) late_->rollback_to(savepoint);
-        if (writes_ == nullptr) return;
-        writes_->tree.restore(savepoints_.back() ? *savepoints_.back() : writes_->empty);
-        writes_->erased = savepoints_.back().erased();
-    }
+    void rollback_to(savepoint_type savepoint);
     /// Forgets `savepoint` and later ones, and keeps what was written.
     void release(savepoint_type savepoint) {
         PHANTOMDB_ASSERT(savepoint < savepoints_.size());
@@ -460,11 +398,7 @@ public:
 
     /// Does the long first part of a large commit, and nothing for a small one. No table may be written afterwards.
     /// The long last part waits until the result is destroyed, so a caller can keep both out of a critical section.
-    [[nodiscard]] std::shared_ptr<void> stage() {
-        if (writes_ != nullptr && staging::is_large(writes_->tree)) [[unlikely]]
-            stage_writes();
-        return rare_ != nullptr ? rare_->staged : nullptr;
-    }
+    [[nodiscard]] std::shared_ptr<void> stage();
 
     /// Makes the writes durable and visible, all or none. The transaction is over, also when this throws:
     /// serialization_failure (SERIALIZABLE), io_error, disk_full. Without writes it costs nothing, and fails only where one that
@@ -495,29 +429,13 @@ private:
         return *rare_;
     }
     bool has_joined() const { return rare_ != nullptr && rare_->groups != nullptr; }
-    [[gnu::noinline]] group_transaction<Store>* find_groups() const {
-        rare_parts& parts = rare();
-        if (parts.groups == nullptr && !parts.stays_in_root && host_->router() != nullptr)
-            parts.groups = host_->router()->join();
-        return parts.groups.get();
-    }
+    [[gnu::noinline]] group_transaction<Store>* find_groups() const;
     typename Store::snapshot_type newest_state() const {
         group_transaction<Store>* const all = groups();
         return all != nullptr ? all->newest(*this) : host_->newest();
     }
 
-    [[gnu::noinline]] void choose_leader_now() {
-        auto const here = host_->admit_writer();
-        if (!here) {
-            link_ = host_->link_to_leader();
-            link_->spill = spill_account();
-        }
-        if (!here && options_.leader_timeout_ms != 0)
-            link_->patience = std::chrono::milliseconds(options_.leader_timeout_ms);
-        epoch_ = here.value_or(0);
-        is_admitted_ = here.has_value();
-        options_.may_be_remote = false;
-    }
+    [[gnu::noinline]] void choose_leader_now();
 
     void take_snapshot() {
         if (options_.level != isolation::serializable || options_.read_only) {
@@ -530,60 +448,31 @@ private:
         snapshot_ = link_ != nullptr ? host_->newest() : host_->begin_serializable(id_);
     }
 
-    static error changed_since_snapshot(bool is_there) {
-        return error(errc::serialization_failure, is_there ? "could not serialize access due to concurrent update"
-                                                           : "could not serialize access due to concurrent delete")
-            .with_detail("The row was changed by a transaction that committed after this one took its snapshot.")
-            .with_hint("Run the transaction again.");
-    }
+    static error changed_since_snapshot(bool is_there);
 
     static storage::routed_rows const* routed(typename Store::snapshot_type const& snapshot) {
         if constexpr (requires { snapshot.routed(); }) return snapshot.routed();
         else return nullptr;
     }
     [[gnu::noinline]] void join(typename Store::snapshot_type const& base, std::string_view key,
-                                found_value& found) const {
-        view_type(base, own_writes(writes_), nullptr).join(key, found, {});
-    }
+                                found_value& found) const;
     [[gnu::noinline]] std::string joined(typename Store::snapshot_type const& base, std::string_view key,
-                                         storage::stored_value const& stored) const {
-        found_value found = std::optional(stored);
-        join(base, key, found);
-        return std::string(*found);
-    }
+                                         storage::stored_value const& stored) const;
 
     bool defers_read(typename Store::snapshot_type const& newest, std::string_view key) const {
         return collector_ != nullptr && routed(newest) != nullptr && !routed(newest)->is_at_hand(key) &&
                collector_->defer_read(key);
     }
 
-    row_fate fate_since(typename Store::snapshot_type const& seen, std::string_view key) const {
-        if (group_transaction<Store>* const all = groups()) [[unlikely]]
-            return defers_read(all->newest(*this), key) ? row_fate::unchanged : all->fate_since(*this, seen, key);
-        auto const newest = host_->newest();
-        if (newest.lsn() == seen.lsn()) return row_fate::unchanged;
-        if (routed(newest) != nullptr && routed(newest)->is_unwritten_since(key, seen.lsn()))
-            return row_fate::unchanged;
-        if (defers_read(newest, key)) return row_fate::unchanged;
-        if (auto const now = newest.get(key)) return now->lsn > seen.lsn() ? row_fate::changed : row_fate::unchanged;
-        return seen.get(key).has_value() ? row_fate::removed : row_fate::unchanged;
-    }
-    [[gnu::noinline]] bool is_freed_since_snapshot(std::string_view key) const {
-        return fate_since(snapshot_, key) == row_fate::removed && !has_written(key);
-    }
+    row_fate fate_since(typename Store::snapshot_type const& seen, std::string_view key) const;
+    [[gnu::noinline]] bool is_freed_since_snapshot(std::string_view key) const;
     void require_unchanged(std::string_view key) const {
         if (row_fate const fate = fate_since(snapshot_, key); fate != row_fate::unchanged)
             refuse_changed_row(fate == row_fate::changed);
     }
 
     /// Whether others have written `key` since the snapshot.
-    bool is_newer_than_snapshot(std::string_view key) const {
-        if (has_written(key)) return false;
-        if (groups() != nullptr) return fate_since(snapshot_, key) == row_fate::changed;
-        auto const newest = host_->newest();
-        auto const now = newest.get(key);
-        return now && now->lsn > snapshot_.lsn();
-    }
+    bool is_newer_than_snapshot(std::string_view key) const;
 
     void write(std::string_view key, std::string_view value, storage::lsn_type mark) {
         storage::write_tree& tree = writes();
@@ -593,9 +482,7 @@ private:
         if (tree.has_grown()) [[unlikely]]
             tree.keep_within_budget(spill_account());
     }
-    [[gnu::noinline]] void keep_reused_mark(std::string_view key) const {
-        if (auto const mine = writes_->tree.get(key); mine && mine->lsn == reused_mark) refuse_reused_key();
-    }
+    [[gnu::noinline]] void keep_reused_mark(std::string_view key) const;
 
     storage::write_tree& writes() {
         PHANTOMDB_HOT_ASSERT(is_active());
@@ -632,5 +519,3 @@ private:
 };
 
 }  // namespace phantomdb::mvcc
-
-#include <phantomdb/mvcc/transaction_commit.hpp>

@@ -1,6 +1,9 @@
-/// @file Defines the members that end a `transaction`: commit, staging and prepare. transaction.hpp includes it.
+/// @file Defines the members that end a `transaction`: commit, staging and prepare.
 #pragma once
 
+#include <phantomdb/mvcc/lock_table.hpp>
+#include <phantomdb/mvcc/staging/commit_writer.hpp>
+#include <phantomdb/mvcc/staging/records.hpp>
 #include <phantomdb/mvcc/transaction.hpp>
 
 namespace phantomdb::mvcc {
@@ -145,6 +148,13 @@ void transaction<Store>::finish() {
     snapshot_ = {};
     if (memory >= large_transaction_bytes) host.freed_much();
     rare_.reset();
+}
+
+template <storage::ordered_store Store>
+std::shared_ptr<void> transaction<Store>::stage() {
+    if (writes_ != nullptr && staging::is_large(writes_->tree)) [[unlikely]]
+        stage_writes();
+    return rare_ != nullptr ? rare_->staged : nullptr;
 }
 
 }  // namespace phantomdb::mvcc

@@ -5,7 +5,7 @@
 #include <phantomdb/mvcc/group_transaction.hpp>
 #include <phantomdb/mvcc/late_writes.hpp>
 #include <phantomdb/mvcc/leader_link.hpp>
-#include <phantomdb/mvcc/lock_table.hpp>
+#include <phantomdb/mvcc/lock_owner.hpp>
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
@@ -27,6 +27,7 @@ struct commit_request {
     late_commit const* late = nullptr;
 };
 
+class lock_table;
 struct held_label;
 
 /// What a transaction hands to its host to be held.

@@ -7,6 +7,7 @@
 #include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/storage/spill/entry_block.hpp>
 
 #include <algorithm>

@@ -8,7 +8,7 @@
 /// Private to the library and its tests.
 #pragma once
 
-#include <phantomdb/mvcc/shard.hpp>
+#include <phantomdb/mvcc/shard_definitions.hpp>
 #include <phantomdb/testing/simulation/image_courier.hpp>
 #include <phantomdb/testing/simulation/node_machine.hpp>
 
