@@ -171,7 +171,7 @@
 #include <phantomdb/query/to_sql.ipp>
 #include <phantomdb/query/value_list.ipp>
 #include <phantomdb/schema/catalog.ipp>
-#include <phantomdb/schema/catalog_archive.ipp>
+#include <phantomdb/schema/catalog_records.ipp>
 #include <phantomdb/schema/entry_value.ipp>
 #include <phantomdb/schema/implied_types.ipp>
 #include <phantomdb/schema/key_path.ipp>
@@ -226,6 +226,8 @@
 #include <phantomdb/table/search/nearest_scan.ipp>
 #include <phantomdb/table/search/search_index.ipp>
 #include <phantomdb/table/search/search_method.ipp>
+#include <phantomdb/table/sequences.ipp>
+#include <phantomdb/table/stored_catalog.ipp>
 #include <phantomdb/table/vectors/clustering.ipp>
 #include <phantomdb/table/vectors/code_block.ipp>
 #include <phantomdb/table/vectors/space.ipp>

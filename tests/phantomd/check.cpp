@@ -1,4 +1,5 @@
 /// @file phantomd --check and phantomdb_check(): a sound directory is clean, and what is broken is found and named.
+#include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/table/postings/key_format.hpp>
 

@@ -1,5 +1,6 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/schema/catalog_records.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 
 #include "support/catch.hpp"

@@ -17,6 +17,7 @@
 #include <phantomdb/storage/sealed_lines.hpp>
 #include <phantomdb/table/consistency.hpp>
 #include <phantomdb/table/feed/restore_history.hpp>
+#include <phantomdb/table/feed/slot_records.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
 
 #include <algorithm>

@@ -5,7 +5,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/schema/catalog_records.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
 
 #include <atomic>

@@ -1,6 +1,7 @@
 /// @file Defines how `published_catalog` reads the catalog from the store.
 #pragma once
 
+#include <phantomdb/codec/archive.hpp>
 #include <phantomdb/table/published_catalog.hpp>
 
 namespace phantomdb::exec {

@@ -6,11 +6,9 @@
 /// are skipped, never given twice.
 #pragma once
 
-#include <phantomdb/base/cancellation.hpp>
-#include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/codec/archive.hpp>
 #include <phantomdb/schema/descriptor.hpp>
-#include <phantomdb/table/row_numbers.hpp>
-#include <phantomdb/table/table_locks.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <algorithm>
 #include <atomic>
@@ -21,7 +19,6 @@
 #include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 #include <vector>
 
@@ -79,61 +76,22 @@ public:
     explicit sequence_states(begin_transaction begin) : begin_(std::move(begin)) {}
 
     /// A new sequence. Kept in memory until its transaction ends: `make_durable` before its commit, `forget` after a rollback.
-    void create(schema::sequence_descriptor const& sequence) {
-        auto made = std::make_shared<counter>();
-        made->state = {sequence.start, false};
-        made->uncommitted = true;
-        made->epoch = begin_({.read_only = true}).epoch();
-        std::lock_guard hold(mutex_);
-        counters_[sequence.id] = std::move(made);
-    }
+    void create(schema::sequence_descriptor const& sequence);
     /// Makes a sequence continue at `value`, which lies within its bounds. The store learns of it as of a new sequence:
     /// `make_durable` before the commit. Each call of `forget` undoes one restart. Until then, other transactions that
     /// use the sequence wait for `transaction`, which must hold the sequence's `table_lock_key`.
-    void restart(schema::sequence_descriptor const& sequence, std::int64_t value, sql_transaction const& transaction) {
-        auto restarted = std::make_shared<counter>();
-        restarted->state = {value, false};
-        restarted->uncommitted = true;
-        restarted->epoch = begin_({.read_only = true}).epoch();
-        restarted->before = of(sequence.id, &sequence);
-        restarted->restarted_by = transaction.id();
-        std::lock_guard hold(mutex_);
-        counters_[sequence.id] = std::move(restarted);
-    }
+    void restart(schema::sequence_descriptor const& sequence, std::int64_t value, sql_transaction const& transaction);
     /// Has a sequence that `transaction` adds go on behind `last`.
     static void begin_behind(sql_transaction& transaction, schema::object_id id, std::int64_t last) {
         begin_with(transaction, id, {last, true});
     }
-    static void begin_with(sql_transaction& transaction, schema::object_id id, sequence_state state) {
-        transaction.put(key(id), codec::pack(state));
-    }
-    void make_durable(sql_transaction& transaction, schema::object_id id) {
-        auto found = of(id, nullptr);
-        std::lock_guard hold(found->mutex);
-        transaction.put(key(id), codec::pack(found->state));
-    }
-    void committed(schema::object_id id) {
-        auto found = of(id, nullptr);
-        std::lock_guard hold(found->mutex);
-        found->uncommitted = false;
-        found->reserved = 0;
-        found->restarted_by = 0;
-        // A loop, because the destructors of a long chain would recurse.
-        for (auto older = std::move(found->before); older;) older = std::move(older->before);
-    }
-    void forget(schema::object_id id) {
-        std::lock_guard hold(mutex_);
-        auto const found = counters_.find(id);
-        if (found == counters_.end()) return;
-        if (auto before = found->second->before) found->second = std::move(before);
-        else counters_.erase(found);
-    }
+    static void begin_with(sql_transaction& transaction, schema::object_id id, sequence_state state);
+    void make_durable(sql_transaction& transaction, schema::object_id id);
+    void committed(schema::object_id id);
+    void forget(schema::object_id id);
 
     /// Reads all states from the store again when they are needed: another process may have gone on counting.
-    void forget_all() {
-        std::lock_guard hold(mutex_);
-        counters_.clear();
-    }
+    void forget_all();
 
     /// The state once the next number is taken. 2200H at the end of a sequence that does not cycle.
     static sequence_state after(schema::sequence_descriptor const& sequence, sequence_state state) {
@@ -148,12 +106,7 @@ public:
                                            std::to_string(up ? sequence.maximum : sequence.minimum) + ")");
     }
     /// For setval. 22003 outside of the sequence's bounds.
-    static void require_within(schema::sequence_descriptor const& sequence, std::int64_t value) {
-        if (value >= sequence.minimum && value <= sequence.maximum) return;
-        throw error(errc::numeric_value_out_of_range,
-                    "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" + sequence.name +
-                        "\" (" + std::to_string(sequence.minimum) + ".." + std::to_string(sequence.maximum) + ")");
-    }
+    static void require_within(schema::sequence_descriptor const& sequence, std::int64_t value);
 
     /// The next number. Throws as `after`.
     std::int64_t next(schema::sequence_descriptor const& sequence, sql_transaction* caller = nullptr) {
@@ -191,29 +144,11 @@ public:
     void reserve_by_rate() { reserves_by_rate_ = true; }
 
     /// Has the sequence give the rest of a block again, unless it was used or set since.
-    void take_back(schema::object_id id, number_block const& rest) {
-        auto const found = find(id);
-        if (!found) return;
-        std::lock_guard hold(found->mutex);
-        int128 const last = rest.first + static_cast<int128>(rest.step) * (rest.count - 1);
-        if (found->turn != rest.turn || found->state.last_value != last) return;
-        found->state.last_value = rest.first - rest.step;
-        found->reserved += rest.count;
-        ++found->turn;
-    }
+    void take_back(schema::object_id id, number_block const& rest);
 
     /// setval. Throws as `require_within`.
     void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called,
-             sql_transaction* caller = nullptr) {
-        require_within(sequence, value);
-        auto found = of(sequence.id, &sequence);
-        std::unique_lock hold(found->mutex);
-        await_restart(sequence, caller, found, hold);
-        found->state = {value, is_called};
-        found->reserved = 0;
-        ++found->turn;
-        if (!found->uncommitted) store(sequence.id, found->state, found->epoch);
-    }
+             sql_transaction* caller = nullptr);
 
     /// Calls `commit`, which stores these states for a transaction of another node, and counts on from them. Nobody takes a number of
     /// these sequences meanwhile: the reservation would overwrite the new state.
@@ -233,17 +168,7 @@ public:
     storage::lsn_type stored() const { return stored_.load(std::memory_order_acquire); }
 
     /// Where another node counts, this is what it has reserved.
-    sequence_state now(schema::sequence_descriptor const& sequence) {
-        auto transaction = begin_({.read_only = true});
-        sequence_state state{sequence.start, false};
-        if (auto const stored = transaction.get(key(sequence.id))) state = codec::unpack<sequence_state>(*stored);
-        if (auto const found = find(sequence.id)) {
-            std::lock_guard hold(found->mutex);
-            if (found->epoch == transaction.epoch()) state = found->state;
-        }
-        transaction.commit();
-        return state;
-    }
+    sequence_state now(schema::sequence_descriptor const& sequence);
 
 private:
     struct counter {
@@ -261,51 +186,16 @@ private:
 
     /// Returns how far the reservation for `block` reaches beyond it.
     static std::int64_t adapt_reservation(counter& state, schema::sequence_descriptor const& sequence,
-                                          number_block const& block) {
-        constexpr std::chrono::milliseconds interval{1000};
-        auto const now = std::chrono::steady_clock::now();
-        auto const elapsed =
-            std::chrono::duration_cast<std::chrono::milliseconds>(now - std::exchange(state.reserved_at, now));
-        // It at most doubles, so a short burst reserves no more than it has used.
-        int128 const wanted =
-            (int128{state.ahead} + block.count) * interval.count() / std::max(elapsed, interval / 2).count();
-        // A new leader skips the rest of a reservation, which must leave most of the sequence.
-        int128 const left = (int128{block.step > 0 ? sequence.maximum : sequence.minimum} - block.first) / block.step;
-        return state.ahead = static_cast<std::int64_t>(std::max<int128>(std::min(wanted, left / 1024), reserved_ahead));
-    }
+                                          number_block const& block);
 
     /// Waits until no other transaction has an uncommitted restart of the sequence. `current` is then its counter, and
     /// `hold` locks it. Throws `serialization_failure` if there is no `caller` that could wait.
     void await_restart(schema::sequence_descriptor const& sequence, sql_transaction* caller,
-                       std::shared_ptr<counter>& current, std::unique_lock<std::mutex>& hold) {
-        while (current->restarted_by != 0 && (caller == nullptr || caller->id() != current->restarted_by)) {
-            hold.unlock();
-            if (caller == nullptr) {
-                throw error(errc::serialization_failure,
-                            "sequence \"" + sequence.name + "\" is being restarted by another transaction")
-                    .with_hint("Run the transaction again.");
-            }
-            caller->lock(table_lock_key(sequence.id), mvcc::lock_mode::key_share);
-            // A transaction releases its locks a moment before its session reports the outcome here.
-            check_cancelled();
-            std::this_thread::yield();
-            current = of(sequence.id, &sequence);
-            hold = std::unique_lock(current->mutex);
-        }
-    }
+                       std::shared_ptr<counter>& current, std::unique_lock<std::mutex>& hold);
 
-    static std::string key(schema::object_id id) {
-        std::string bytes;
-        schema::append_id(bytes, schema::sequence_states_id);
-        schema::append_id(bytes, id);
-        return bytes;
-    }
+    static std::string key(schema::object_id id);
 
-    std::shared_ptr<counter> find(schema::object_id id) {
-        std::lock_guard hold(mutex_);
-        auto const found = counters_.find(id);
-        return found != counters_.end() ? found->second : nullptr;
-    }
+    std::shared_ptr<counter> find(schema::object_id id);
     std::shared_ptr<counter> of(schema::object_id id, schema::sequence_descriptor const* sequence) {
         std::lock_guard hold(mutex_);
         auto& found = counters_[id];
@@ -319,17 +209,7 @@ private:
         return found;
     }
 
-    void store(schema::object_id id, sequence_state state, std::uint64_t epoch) {
-        auto transaction = begin_({.synchronous = false});
-        if (transaction.epoch() != epoch) {  // what is known of the sequence is of another time
-            throw error(errc::serialization_failure, "could not advance the sequence, because the leader has changed")
-                .with_hint("Run the transaction again.");
-        }
-        transaction.put(key(id), codec::pack(state));
-        storage::lsn_type const lsn = transaction.commit();
-        for (auto before = stored_.load(); before < lsn && !stored_.compare_exchange_weak(before, lsn);) {
-        }
-    }
+    void store(schema::object_id id, sequence_state state, std::uint64_t epoch);
 
     begin_transaction begin_;
     std::atomic<bool> reserves_by_rate_{false};

@@ -11,14 +11,11 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/codec/archive.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/schema/catalog_archive.hpp>
-#include <phantomdb/schema/engine_records.hpp>
-#include <phantomdb/table/feed/change_feed.hpp>
-#include <phantomdb/table/feed/slot_records.hpp>
-#include <phantomdb/table/leader_questions.hpp>
+#include <phantomdb/schema/catalog_records.hpp>
 #include <phantomdb/table/published_catalog.hpp>
-#include <phantomdb/table/row_numbers.hpp>
+#include <phantomdb/table/sql_transaction.hpp>
 
 #include <atomic>
 #include <cstdint>
@@ -49,25 +46,10 @@ public:
     /// Reads the catalog; an empty store gets the role `postgres` and the databases `postgres` and `template1`, each with a
     /// schema `public`. `begin` begins transactions, and is kept; `add_system` may add objects that are not stored.
     explicit stored_catalog(std::function<sql_transaction()> const& begin,
-                            published_catalog::system_objects add_system = {})
-        : published_(
-              std::make_unique<published_catalog>([begin] { return committed_view(begin()); }, std::move(add_system))) {
-        if (reload()) return;
-        schema::catalog const nothing;
-        schema::catalog_edit edit(nothing);
-        found_empty(edit);
-        sql_transaction transaction = begin();
-        write(transaction, nothing, edit.now(), edit.take_changes());
-        write_header(transaction, new_public_version());
-        transaction.commit();
-        reload();
-    }
+                            published_catalog::system_objects add_system = {});
 
     /// Adds objects that are not stored, now and whenever the catalog is read again. As of `add_system` above, for who comes later.
-    void add_system(published_catalog::system_objects add) {
-        change_in_progress const changing(*this);
-        published_->add_system(std::move(add), new_public_version());
-    }
+    void add_system(published_catalog::system_objects add);
 
     /// The key that every change of the catalog writes.
     static std::string change_key() { return published_catalog::header_key(); }
@@ -132,16 +114,9 @@ public:
     // --- for those who change it
 
     /// The first of `count` ids in a row.
-    schema::object_id new_id(schema::object_id count = 1) { return next_id_.fetch_add(count); }
+    schema::object_id new_id(schema::object_id count = 1);
     /// The same for `transaction`, which may be remote.
-    schema::object_id new_id(sql_transaction& transaction, schema::object_id count) {
-        if (transaction.choose_leader() == nullptr) return new_id(count);
-        // A new leader does not know which ids the last one gave to transactions that are still open here.
-        auto const first =
-            codec::unpack<schema::object_id>(ask_leader(*transaction.link(), take_object_ids{count, next_id_.load()}));
-        raise(next_id_, first + count);
-        return first;
-    }
+    schema::object_id new_id(sql_transaction& transaction, schema::object_id count);
     /// The same, none of them below `least`.
     schema::object_id new_id_from(schema::object_id least, schema::object_id count) {
         raise(next_id_, least);
@@ -156,27 +131,11 @@ public:
     /// Writes the records of the objects that changed since `before` into the transaction, with those that tell the store
     /// which engine keeps them, and the starts and ends of their feeds.
     static void write(sql_transaction& transaction, schema::catalog const& before, schema::catalog const& next,
-                      schema::changed_objects const& changes) {
-        for (auto [kind, id] : changes) {
-            std::string key = schema::record_key(kind, id);
-            if (auto record = schema::record_of(next, kind, id)) transaction.put(key, *record);
-            else transaction.erase(key);
-            preserve_definition(transaction, before, next, kind, id);
-            if (kind == schema::record_kind::table) {
-                schema::change_engine_records(transaction, before.table(id).get(), next.table(id).get());
-                change_feed_records(transaction, before.table(id).get(), next.table(id).get());
-            }
-        }
-    }
+                      schema::changed_objects const& changes);
 
     /// Commits `ahead`, which writes for another transaction, with a word on which ids are taken: they are not given out again, neither after
     /// a crash nor by who leads next.
-    void commit_ahead(sql_transaction& ahead) {
-        std::unique_lock hold(commit_mutex_, std::defer_lock);
-        if (!ahead.leaves_catalog_to_leader()) hold.lock();  // else the leader writes the header anew
-        write_header(ahead, version());
-        ahead.commit();
-    }
+    void commit_ahead(sql_transaction& ahead);
 
     /// For a transaction that has records of the catalog among its writes, and no catalog of its own: calls `commit`, which commits it,
     /// and publishes what the store then says.
@@ -203,20 +162,7 @@ public:
 
     /// Commits a transaction that changed the catalog, and publishes what it made of it: `next`, with what others have defined since.
     /// Throws what `commit` throws; then nothing is published.
-    void commit(sql_transaction& transaction, shared next, own_definitions const& own) {
-        if (transaction.leaves_catalog_to_leader()) return void(transaction.commit());
-        change_in_progress const changing(*this);
-        if (shared const newest = current(); newest->version() != own.base->version() || private_versions_ != 0)
-            next = joined(*newest, *next, own.objects, new_public_version());
-        write_header(transaction, next->version());
-        published_->stage(std::move(next));
-        try {
-            published_->publish_staged(transaction.commit());
-        } catch (...) {
-            published_->stage(nullptr);
-            throw;
-        }
-    }
+    void commit(sql_transaction& transaction, shared next, own_definitions const& own);
 
 private:
     /// Keeps other changes of the catalog out, and tells readers that the store may be ahead of the published catalog.
@@ -235,29 +181,12 @@ private:
     bool is_changing() const { return commits_.load(std::memory_order_acquire) % 2 != 0; }
 
     /// The store only moves forward, so a snapshot between two states with the same catalog has that catalog, too.
-    [[gnu::cold]] shared pair_during_change(function_ref<void()> take_snapshot) const {
-        for (shared before = published_->catch_up();;) {
-            take_snapshot();
-            shared after = published_->catch_up();
-            if (after == before) return after;
-            before = std::move(after);
-        }
-    }
+    [[gnu::cold]] shared pair_during_change(function_ref<void()> take_snapshot) const;
 
-    static sql_view committed_view(sql_transaction transaction) {
-        sql_view view = transaction.view();
-        transaction.commit();  // It has written nothing, and is not to count as a rollback.
-        return view;
-    }
+    static sql_view committed_view(sql_transaction transaction);
 
     /// Returns false for an empty store.
-    bool reload() {
-        auto const header = published_->reload();
-        if (!header) return false;
-        raise(next_id_, header->next_id);
-        raise(next_version_, header->version + 1);
-        return true;
-    }
+    bool reload();
 
     std::uint64_t new_public_version() { return next_version_.fetch_add(1); }
     template <class Writes>
@@ -266,11 +195,7 @@ private:
     }
     /// What is committed, with what a transaction has made of some objects.
     static shared joined(schema::catalog const& committed, schema::catalog const& own,
-                         schema::changed_objects const& objects, std::uint64_t version) {
-        schema::catalog_edit edit(committed);
-        edit.take_over(objects, own);
-        return std::move(edit).finish(version);
-    }
+                         schema::changed_objects const& objects, std::uint64_t version);
 
     template <class T>
     static void raise(std::atomic<T>& number, T least) {
@@ -279,32 +204,7 @@ private:
     }
 
     // Object ids as PostgreSQL has them, where it has fixed ones.
-    static void found_empty(schema::catalog_edit& edit) {
-        schema::role_descriptor role;
-        role.id = 10;
-        role.name = "postgres";
-        role.superuser = role.creates_roles = role.creates_databases = true;
-        role.replicates = role.bypasses_row_security = true;
-        edit.put(role);
-        struct {
-            char const* name;
-            schema::object_id id, schema;
-        } const databases[] = {{"template1", 1, 2201}, {"postgres", 5, 2200}};
-        for (auto const& one : databases) {
-            schema::database_descriptor database;
-            database.id = one.id;
-            database.name = one.name;
-            database.is_template = database.name == "template1";
-            edit.put(database);
-            schema::schema_descriptor home;
-            home.id = one.schema;
-            home.database = one.id;
-            home.name = "public";
-            home.access = schema::access_of_public_schema();
-            home.comment = schema::comment_of_public_schema;
-            edit.put(home);
-        }
-    }
+    static void found_empty(schema::catalog_edit& edit);
 
     std::unique_ptr<published_catalog> const published_;
     std::atomic<std::uint64_t> next_version_{1}, private_versions_{0};

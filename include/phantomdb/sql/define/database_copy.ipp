@@ -7,6 +7,7 @@
 #pragma once
 
 #include <phantomdb/catalog/object_rights.hpp>
+#include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/index_build.hpp>

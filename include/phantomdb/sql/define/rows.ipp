@@ -1,5 +1,6 @@
 #include <phantomdb/exec/vector/spill/row_buffer.hpp>
 #include <phantomdb/mvcc/row_history.hpp>
+#include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/sql/define/concurrent_build.hpp>
 #include <phantomdb/sql/define/index_build.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>

@@ -6,6 +6,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/schema/catalog_records.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/modifier.hpp>

@@ -3,6 +3,7 @@
 
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/schema/catalog_records.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/catalog_archive.hpp>
+#include <phantomdb/schema/catalog_records.hpp>
 
 namespace phantomdb::schema {
 
