@@ -220,6 +220,7 @@
 #include <phantomdb/table/postings/row_cursor.ipp>
 #include <phantomdb/table/postings/segment_reader.ipp>
 #include <phantomdb/table/published_catalog.ipp>
+#include <phantomdb/table/remote_counters.ipp>
 #include <phantomdb/table/row_program.ipp>
 #include <phantomdb/table/search/bm25.ipp>
 #include <phantomdb/table/search/inverted_scan.ipp>
@@ -233,6 +234,7 @@
 #include <phantomdb/table/vectors/space.ipp>
 #include <phantomdb/table/vectors/tree_editor.ipp>
 #include <phantomdb/table/vectors/vector_method.ipp>
+#include <phantomdb/table/writer.ipp>
 #include <phantomdb/table/writer_methods.ipp>
 #include <phantomdb/value/array_forms.ipp>
 #include <phantomdb/value/cast.ipp>

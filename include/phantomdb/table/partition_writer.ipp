@@ -1,6 +1,7 @@
 /// @file Implements `partition_writer`.
 #pragma once
 
+#include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/table/writer.hpp>
 

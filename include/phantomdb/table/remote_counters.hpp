@@ -4,9 +4,7 @@
 /// takes many gets them in growing blocks, and returns what is left of a sequence's block when the client's statement ends.
 #pragma once
 
-#include <phantomdb/table/leader_questions.hpp>
-#include <phantomdb/table/row_numbers.hpp>
-#include <phantomdb/table/sequence_blocks.hpp>
+#include <phantomdb/mvcc/leader_link.hpp>
 #include <phantomdb/table/sequences.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
@@ -17,6 +15,8 @@
 #include <vector>
 
 namespace phantomdb::exec {
+
+class sequence_blocks;
 
 /// Lives with the transaction's link. Everything throws as the link does.
 class remote_counters final : public mvcc::link_attachment {
@@ -30,17 +30,7 @@ public:
     }
     explicit remote_counters(mvcc::leader_link& link) : link_(link) {}
 
-    std::uint64_t next_row_number(sql_transaction const& transaction, schema::object_id table) {
-        row_block& block = rows_[table];
-        if (block.next == block.end) {
-            // The transaction may have written rows with numbers of their own, as the copy of a table does.
-            std::uint64_t const least = block.size == 0 ? row_numbers::after_last(transaction, table) : 0;
-            block.size = std::min(2 * block.size + 2, largest_row_block);
-            block.next = codec::unpack<std::uint64_t>(ask_leader(link_, take_row_numbers{table, block.size, least}));
-            block.end = block.next + block.size;
-        }
-        return block.next++;
-    }
+    std::uint64_t next_row_number(sql_transaction const& transaction, schema::object_id table);
 
     /// A sequence that the transaction makes or restarts is counted here, and nobody else sees that before the commit.
     void begin_own(schema::object_id sequence, std::int64_t value) {
@@ -48,76 +38,20 @@ public:
         own_[sequence].push_back({value, false});
     }
     /// The same for ALTER SEQUENCE … RESTART. The leader keeps counting for other transactions until the commit.
-    void restart(schema::sequence_descriptor const& sequence, std::int64_t value) {
-        if (!own_.contains(sequence.id))
-            restarts_.insert_or_assign(sequence.id, restart_record{sequence, now(sequence), value});
-        else if (auto const earlier = restarts_.find(sequence.id); earlier != restarts_.end())
-            earlier->second.extend_to(value);
-        begin_own(sequence.id, value);
-    }
+    void restart(schema::sequence_descriptor const& sequence, std::int64_t value);
     /// Throws `serialization_failure` if others have taken values since the restart that the sequence would return again.
-    void check_restart(schema::object_id sequence) {
-        auto const entry = restarts_.find(sequence);
-        if (entry == restarts_.end()) return;
-        restart_record record = std::move(entry->second);
-        restarts_.erase(entry);
-        record.extend_to(own(sequence).last_value);
-        auto const state = codec::unpack<sequence_state>(ask_leader(link_, read_sequence{{record.sequence}}));
-        bool const is_used =
-            state.is_called && (!record.before.is_called || state.last_value != record.before.last_value);
-        if (!is_used || record.precedes(state.last_value, record.first)) return;
-        throw error(errc::serialization_failure,
-                    "sequence \"" + record.sequence.name + "\" was used by another transaction during its restart")
-            .with_hint("Run the transaction again.");
-    }
+    void check_restart(schema::object_id sequence);
     /// Undoes the last `begin_own` of the sequence.
-    void forget_own(schema::object_id sequence) {
-        auto& states = own_.at(sequence);
-        states.pop_back();
-        if (!states.empty()) return;
-        own_.erase(sequence);
-        restarts_.erase(sequence);
-    }
+    void forget_own(schema::object_id sequence);
     sequence_state const& own(schema::object_id sequence) const { return own_.at(sequence).back(); }
 
-    std::int64_t next(schema::sequence_descriptor const& sequence) {
-        if (auto const own = own_.find(sequence.id); own != own_.end())
-            return (own->second.back() = sequence_states::after(sequence, own->second.back())).last_value;
-        if (sequence_blocks* const blocks = node_blocks()) return blocks->next(link_, sequence);
-        sequence_use& use = sequences_[sequence.id];
-        if (!use.is_for(sequence)) give_back(sequence.id);
-        if (use.block.count == 0) {
-            std::int64_t const most = use.taken < taken_singly ? 1 : std::min(use.taken, largest_number_block);
-            use.block = codec::unpack<number_block>(ask_leader(link_, take_numbers{{sequence}, most}));
-        }
-        ++use.taken;
-        std::int64_t const number = use.block.first;
-        if (--use.block.count > 0) use.block.first += use.block.step;
-        return number;
-    }
-    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called) {
-        sequence_states::require_within(sequence, value);
-        if (auto const own = own_.find(sequence.id); own != own_.end())
-            return void(own->second.back() = {value, is_called});
-        give_back(sequence.id);
-        link_.open();  // or the next leader might be asked again, and set the sequence back
-        ask_leader(link_, set_sequence{{sequence}, value, is_called});
-    }
-    sequence_state now(schema::sequence_descriptor const& sequence) {
-        if (auto const own = own_.find(sequence.id); own != own_.end()) return own->second.back();
-        give_back(sequence.id);
-        return codec::unpack<sequence_state>(ask_leader(link_, read_sequence{{sequence}}));
-    }
+    std::int64_t next(schema::sequence_descriptor const& sequence);
+    void set(schema::sequence_descriptor const& sequence, std::int64_t value, bool is_called);
+    sequence_state now(schema::sequence_descriptor const& sequence);
 
     /// Must be called when a statement or the transaction ends, because others may then use or set the sequences.
     /// Where it fails, the sequence has a gap.
-    void give_back_all() noexcept {
-        try {
-            for (auto const& entry : sequences_) give_back(entry.first);
-        } catch (...) {
-        }
-        sequences_.clear();
-    }
+    void give_back_all() noexcept;
 
 private:
     static constexpr std::int64_t taken_singly = 16, largest_number_block = 4096;
@@ -147,14 +81,9 @@ private:
         }
     };
 
-    sequence_blocks* node_blocks() const { return static_cast<sequence_blocks*>(link_.node_attachment); }
+    sequence_blocks* node_blocks() const;
 
-    void give_back(schema::object_id sequence) {
-        if (sequence_blocks* const blocks = node_blocks()) blocks->give_back(link_, sequence);
-        auto const use = sequences_.find(sequence);
-        if (use == sequences_.end() || use->second.block.count == 0) return;
-        ask_leader(link_, return_numbers{sequence, std::exchange(use->second.block, {})});
-    }
+    void give_back(schema::object_id sequence);
 
     mvcc::leader_link& link_;
     std::map<schema::object_id, row_block> rows_;

@@ -12,13 +12,9 @@
 #pragma once
 
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/schema/table_layout.hpp>
 #include <phantomdb/table/constraints/check_queue.hpp>
 #include <phantomdb/table/constraints/constraint_checks.hpp>
-#include <phantomdb/table/constraints/reference_key.hpp>
-#include <phantomdb/table/constraints/row_errors.hpp>
-#include <phantomdb/table/feed/change_feed.hpp>
 #include <phantomdb/table/index/index_method.hpp>
 #include <phantomdb/table/large_values.hpp>
 #include <phantomdb/table/partition_writer.hpp>
@@ -28,6 +24,7 @@
 #include <phantomdb/table/row_numbers.hpp>
 #include <phantomdb/table/trigger_events.hpp>
 #include <phantomdb/table/writer_surroundings.hpp>
+#include <phantomdb/value/format_settings.hpp>
 
 #include <boost/unordered/unordered_flat_set.hpp>
 
@@ -87,35 +84,7 @@ public:
         std::size_t index = 0;
     };
     std::optional<conflict> find_conflict(schema::table_layout const& layout, schema::row_reference row,
-                                          std::optional<std::size_t> index = std::nullopt) {
-        if (layout.table->is_partitioned()) return conflict_in_partitions(layout, row, index);
-        refuse_nulls(layout, row);
-        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-            auto const& one = layout.indexes[i];
-            if (index && *index != i) continue;
-            if (one.checked_apart) {
-                if (auto rival = conflict_by_exclusion(layout, i, row)) return conflict{*std::move(rival), i};
-            }
-            schema::row_reference keys = row;
-            if (!one.unique || !admit(layout, i, keys)) continue;
-            if (one.primary) {
-                row_key_ = schema::row_key(layout, row);
-                with_.transaction.lock(row_key_);
-                if (is_there(row_key_)) return conflict{row_key_, i};
-            } else if (one.has_method()) {
-                if (auto rival = conflict_by_method(layout, i, row)) return conflict{*std::move(rival), i};
-            } else if (!schema::needs_row_key(one, keys)) {
-                schema::make_entry_key(entry_key_, one, keys, {});
-                with_.transaction.lock(entry_key_);
-                if (auto rest = with_.transaction.latest(entry_key_)) {
-                    std::string key;
-                    schema::append_id(key, layout.table->id);
-                    return conflict{key.append(schema::row_key_in(one, *rest)), i};
-                }
-            }
-        }
-        return std::nullopt;
-    }
+                                          std::optional<std::size_t> index = std::nullopt);
 
     /// Changes the row under `key` from `before` to `after`; gives its key now. Locks it first: may throw statement_restart.
     /// Where there is an `is_outdated`, it may set that instead, and change nothing.
@@ -125,67 +94,7 @@ public:
                                         : update_stored(layout, key, before, after, is_outdated);
     }
     std::string_view update_stored(schema::table_layout const& layout, std::string_view key,
-                                   schema::row_reference before, schema::row_reference after, bool* is_outdated) {
-        request_meter const meter;
-        refuse_nulls(layout, after, key);
-        bool locks = !is_exclusive(layout);
-        std::string const old_key(key);
-        row_key_ = layout.is_numbered() ? old_key : schema::row_key(layout, after);
-        bool moves = row_key_ != old_key;
-        bool unique_changes = moves;
-        changed_.assign(layout.indexes.size(), false);
-        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-            auto const& index = layout.indexes[i];
-            if (index.primary || index.has_method()) continue;
-            make_entry_key(entry_key_, layout, i, before, old_key);
-            make_entry_key(other_key_, layout, i, after, row_key_);
-            changed_[i] = entry_key_ != other_key_;  // also right where one of the two, or both, have no entry
-            unique_changes |= changed_[i] && schema::is_referable(*layout.table, layout.table->indexes[i]);
-        }
-        if (locks) {
-            auto const mode = unique_changes ? mvcc::lock_mode::update : mvcc::lock_mode::no_key_update;
-            if (is_outdated == nullptr) with_.transaction.lock_row(old_key, mode);
-            else if (!with_.transaction.lock_unchanged_row(old_key, mode))
-                return *is_outdated = true, std::string_view();
-            if (moves) with_.transaction.lock(row_key_);
-        }
-        if (moves && !claim_row_key(layout, locks, old_key)) refuse_duplicate(layout, 0, after, row_key_);
-        if (moves && layout.table->indexes[0].documents_by_bytes) refuse_equal_document(layout, 0, after, old_key);
-        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-            if (layout.indexes[i].has_method()) {
-                change_by_method(layout, i, {old_key, before}, {row_key_, after}, locks);
-                continue;
-            }
-            if (layout.indexes[i].primary ||
-                (!changed_[i] && !moves && !changes_value(layout.indexes[i], before, after)))
-                continue;
-            if (changed_[i]) remove_entry(layout, i, before, old_key, locks);
-            if (changed_[i]) add_entry(layout, i, after, locks);
-            else rewrite_entry(layout, i, after);
-        }
-        row_bytes_.clear();
-        layout.rows.encode(row_bytes_, after.values, after.nulls);
-        if (layout.table->feed.is_on()) record(layout, old_key, row_bytes_);
-        if (moves) erase_row(layout, old_key, before);
-        bool const is_large = row_bytes_.size() > most_inline_value_bytes || may_be_split(layout, before);
-        put(row_key_, is_large ? split(layout, after, moves ? nullptr : &before) : row_bytes_);
-        note_parent_change(layout, before, &after);  // its actions come first: they may change this very row
-        for (auto const& reference : layout.table->foreign_keys) {
-            if (!differs(layout, reference.columns, before, after)) {
-                // A check that waits for this row will not find it under its old key.
-                bool const may_wait = moves && ((reference.deferrable && with_.checks.has_waiting()) ||
-                                                (with_.triggers && with_.triggers->is_nested()));
-                if (may_wait) check_reference(layout, reference, after, row_key_, true);
-                continue;
-            }
-            bool const is_own = reference.referenced_table == layout.table->id;  // and may get another key yet
-            check_reference(layout, reference, after, row_key_,
-                            is_own || with_.several_changes || layout.in_partition_tree);
-        }
-        if (with_.usage) ++counted(layout, meter).updated;
-        if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, &after, turn());
-        return row_key_;
-    }
+                                   schema::row_reference before, schema::row_reference after, bool* is_outdated);
 
     /// The row that was inserted or updated last, with all its values; until the next call.
     std::string_view written_row() const { return row_bytes_; }
@@ -195,48 +104,14 @@ public:
         if (!try_erase(layout, key, before)) throw mvcc::statement_restart();
     }
     /// The same, but it returns false and changes nothing in the place of throwing statement_restart.
-    bool try_erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before) {
-        if (layout.table->is_partitioned()) return partition_writer(*this, layout.table->id).try_erase(key, before);
-        request_meter const meter;
-        bool locks = !is_exclusive(layout);
-        std::string const old_key(key);
-        if (locks && !with_.transaction.lock_unchanged_row(old_key, mvcc::lock_mode::update)) return false;
-        for (std::size_t i = 0; i < layout.indexes.size(); ++i) {
-            if (!layout.indexes[i].primary) remove_entry(layout, i, before, old_key, locks);
-        }
-        if (layout.table->feed.is_on()) record(layout, old_key, {});
-        erase_row(layout, old_key, before);
-        note_parent_change(layout, before, nullptr);
-        if (with_.usage) ++counted(layout, meter).deleted;
-        if (auto* const events = triggers_of(layout)) events->after_row(layout, &before, nullptr, turn());
-        return true;
-    }
+    bool try_erase(schema::table_layout const& layout, std::string_view key, schema::row_reference before);
 
     /// Adds the entry of a new index for a row that is there; gives its size. 23505.
     std::size_t add_index_entry(schema::table_layout const& layout, std::size_t index, std::string_view row_key,
-                                schema::row_reference row) {
-        row_key_ = row_key;
-        auto const& one = layout.indexes[index];
-        if (layout.table->indexes[index].stands_for_primary) refuse_nulls(layout, row);
-        if (one.checked_apart) validate_exclusion(layout, index, {row_key, row});
-        if (one.has_method()) return write_by_method(layout, index, {}, {row_key_, row}, false);
-        if (!admit(layout, index, row)) return 0;
-        schema::make_entry_key(entry_key_, one, row, row_key_);
-        auto const shared = schema::deferrable_key(one, row);
-        if ((one.unique && is_there(entry_key_)) || (shared && entry_with(*shared, 0))) {
-            schema::index_descriptor const& broken = layout.table->indexes[index];
-            throw error(errc::unique_violation, "could not create unique index \"" + broken.name + "\"")
-                .with_detail(duplicated_key_detail(*layout.table, broken, row, with_.settings))
-                .on_table(layout.table->schema_name, layout.table->name)
-                .on_constraint(broken.name);
-        }
-        return entry_key_.size() + schema::id_bytes + put_entry(one, row);
-    }
+                                schema::row_reference row);
 
     /// Undoes `add_index_entry`.
-    void remove_index_entry(schema::table_layout const& layout, std::size_t index, keyed_row const& row) {
-        remove_entry(layout, index, row.cells, row.key, false);
-    }
+    void remove_index_entry(schema::table_layout const& layout, std::size_t index, keyed_row const& row);
 
     /// Throws `exclusion_violation` if the index is a new exclusion constraint, and has an entry that conflicts with the row.
     void validate_exclusion(schema::table_layout const& layout, std::size_t i, keyed_row const& row);
@@ -252,17 +127,10 @@ public:
     }
 
     /// Runs the checks that waited for the commit. 23503.
-    void run_deferred() {
-        while (with_.checks.has_waiting()) {
-            run(with_.checks.pop());
-            finish();
-        }
-    }
+    void run_deferred();
 
     /// Runs the waiting checks of keys that are not deferred any more, after SET CONSTRAINTS … IMMEDIATE. 23503.
-    void run_undeferred() {
-        run_early([&](pending_check const& check) { return !is_deferred(check); });
-    }
+    void run_undeferred();
 
     /// Runs the waiting checks that `is_due` selects. Throws `foreign_key_violation` or `unique_violation`.
     template <class Predicate>
@@ -312,12 +180,7 @@ private:
     }
 
     /// Before the row under `old_key` is written; an insert has none.
-    void record(schema::table_layout const& layout, std::string_view old_key, std::string_view after) {
-        if (std::exchange(trimmed_, layout.table->id) != layout.table->id) trim_feed(with_.transaction, *layout.table);
-        std::string const before = old_key.empty() ? "" : with_.transaction.latest(old_key).value_or("");
-        if (before.empty() && after.empty()) return;
-        record_change(with_.transaction, layout, before, after, with_.source ? *with_.source : change_source());
-    }
+    void record(schema::table_layout const& layout, std::string_view old_key, std::string_view after);
 
     /// Where changes of the table are counted, with what looking at its keys came to.
     relation_usage& counted(schema::table_layout const& layout, request_meter const& meter) {
@@ -327,15 +190,9 @@ private:
     }
 
     [[noreturn]] void refuse_duplicate(schema::table_layout const& layout, std::size_t index, schema::row_reference row,
-                                       std::string_view key) const {
-        with_.transaction.refuse_taken_since_read(key);
-        throw_duplicate(*layout.table, index, row, with_.settings);
-    }
+                                       std::string_view key) const;
 
-    void enqueue(pending_check check, bool until_commit) {
-        if (until_commit) with_.checks.defer(check, with_.transaction.spill_account());
-        else now_.push(std::move(check), with_.transaction.spill_account());
-    }
+    void enqueue(pending_check check, bool until_commit);
 
     bool is_there(std::string_view key) const { return with_.transaction.latest(key, true).has_value(); }
 
@@ -360,16 +217,9 @@ private:
 
     /// Stores the large values of the row that has `row_key_` and `row_bytes_`, and returns the rest.
     [[gnu::noinline]] std::string_view split(schema::table_layout const& layout, schema::row_reference row,
-                                             schema::row_reference const* before) {
-        if (with_.checks.is_rehearsal) return row_bytes_;
-        if (large_ == nullptr) large_ = std::make_unique<large_value_writer>(with_.transaction);
-        return large_->store(layout, row_key_, row, before);
-    }
+                                             schema::row_reference const* before);
 
-    void erase_row(schema::table_layout const& layout, std::string_view key, schema::row_reference row) const {
-        if (may_be_split(layout, row) && !with_.checks.is_rehearsal) large_value_writer(with_.transaction).erase(key);
-        with_.transaction.erase(key);
-    }
+    void erase_row(schema::table_layout const& layout, std::string_view key, schema::row_reference row) const;
 
     void refuse_nulls(schema::table_layout const& layout, schema::row_reference row, std::string_view key = {}) const {
         auto const& columns = layout.table->columns;
@@ -381,10 +231,7 @@ private:
     }
 
     [[gnu::noinline, gnu::cold]] void refuse_null(schema::table_layout const& layout, std::size_t column,
-                                                  schema::row_reference row, std::string_view key) const {
-        large_value_writer large(with_.transaction);
-        throw_null_in(*layout.table, column, large.with_unread_values(layout, key, row), with_.settings);
-    }
+                                                  schema::row_reference row, std::string_view key) const;
 
     void make_row_key(schema::table_layout const& layout, schema::row_reference row) {
         if (!layout.is_numbered()) {
@@ -444,47 +291,19 @@ private:
         return row_key_.size() - schema::id_bytes;
     }
     [[gnu::noinline]] std::size_t put_entry_with_columns(schema::table_layout::index const& index,
-                                                         schema::row_reference row, bool is_claimed) {
-        std::string const bytes = schema::encode_entry_value(index, row, row_key_);
-        put(entry_key_, bytes, is_claimed);
-        return bytes.size();
-    }
+                                                         schema::row_reference row, bool is_claimed);
 
     bool changes_value(schema::table_layout::index const& index, schema::row_reference before,
-                       schema::row_reference after) const {
-        return index.stores_columns() && schema::encode_entry_value(index, before, row_key_) !=
-                                             schema::encode_entry_value(index, after, row_key_);
-    }
+                       schema::row_reference after) const;
 
-    void rewrite_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row) {
-        if (!admit(layout, i, row)) return;
-        schema::make_entry_key(entry_key_, layout.indexes[i], row, row_key_);
-        put_entry(layout.indexes[i], row);
-    }
+    void rewrite_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row);
 
     void remove_entry(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
-                      std::string_view row_key, bool locks) {
-        auto const& index = layout.indexes[i];
-        if (index.has_method()) return static_cast<void>(change_by_method(layout, i, {row_key, row}, {}, locks));
-        if (!admit(layout, i, row)) return;
-        schema::make_entry_key(entry_key_, index, row, row_key);
-        if (locks && !schema::needs_row_key(index, row)) with_.transaction.lock(entry_key_);
-        if (auto const shared = schema::deferrable_key(index, row); shared && locks) with_.transaction.lock(*shared);
-        with_.transaction.erase(entry_key_);
-    }
+                      std::string_view row_key, bool locks);
 
     /// Whether a column's key bytes differ between two rows of the table.
     static bool differs(schema::table_layout const& layout, std::vector<std::int16_t> const& columns,
-                        schema::row_reference before, schema::row_reference after) {
-        std::string a, b;
-        for (std::int16_t column : columns) {
-            auto at = static_cast<std::size_t>(column);
-            type_id type = layout.table->columns[at].type.id;
-            codec::append_key(a, type, before.at(at));
-            codec::append_key(b, type, after.at(at));
-        }
-        return a != b;
-    }
+                        schema::row_reference before, schema::row_reference after);
 
     /// Throws `unique_violation` if a row other than that of `own_key` has an equal key. Defined in older_document_keys.ipp.
     void refuse_equal_document(schema::table_layout const& layout, std::size_t i, schema::row_reference row,
@@ -566,10 +385,7 @@ private:
                                              schema::foreign_key_descriptor const& key,
                                              schema::table_layout const& parent,
                                              schema::row_reference parent_row) const;
-    std::shared_ptr<schema::table_layout const> layout_of(schema::object_id table) const {
-        auto described = with_.catalog.table(table);
-        return described ? with_.layouts.of(described) : nullptr;
-    }
+    std::shared_ptr<schema::table_layout const> layout_of(schema::object_id table) const;
 
     writer_surroundings with_;
     bool has_reused_row_key_ = false, is_moving_row_ = false;

@@ -13,6 +13,7 @@
 #include <phantomdb/cluster/shards/legacy/shard_map.hpp>
 #include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/sql/index/abandoned_builds.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/worker_quotas.hpp>

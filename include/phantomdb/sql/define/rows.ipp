@@ -11,6 +11,7 @@
 #include <phantomdb/sql/session/maintenance_work.hpp>
 #include <phantomdb/sql/shards/group_places.hpp>
 #include <phantomdb/table/constraints/exclusion.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/lock_batches.hpp>
 
 #include <algorithm>

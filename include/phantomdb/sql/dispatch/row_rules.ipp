@@ -4,6 +4,7 @@
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
 
 namespace phantomdb::sql {
 

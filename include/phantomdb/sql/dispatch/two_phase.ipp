@@ -3,6 +3,7 @@
 
 #include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/leader_questions.hpp>
 
 #include <algorithm>
 #include <type_traits>

@@ -8,6 +8,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
 
 #include <algorithm>
 #include <tuple>

@@ -1,5 +1,6 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
+#include <phantomdb/table/leader_questions.hpp>
 
 namespace phantomdb::sql {
 

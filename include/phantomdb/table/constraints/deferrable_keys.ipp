@@ -4,6 +4,7 @@
 /// under a lock on that value, which is held until the commit: of two transactions with one value, the later check sees both entries.
 #pragma once
 
+#include <phantomdb/schema/entry_value.hpp>
 #include <phantomdb/table/writer.hpp>
 
 namespace phantomdb::exec {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/table/constraints/exclusion.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/compare.hpp>
 

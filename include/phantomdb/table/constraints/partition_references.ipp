@@ -4,6 +4,7 @@
 /// partitioned table, so they can move rows. A referenced key includes the partition key, so a target has only one possible leaf.
 #pragma once
 
+#include <phantomdb/table/constraints/reference_key.hpp>
 #include <phantomdb/table/partitions/pruning.hpp>
 #include <phantomdb/table/writer.hpp>
 

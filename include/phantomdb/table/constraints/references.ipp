@@ -7,6 +7,9 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/schema/catalog_archive.hpp>
 #include <phantomdb/schema/catalog_records.hpp>
+#include <phantomdb/schema/entry_value.hpp>
+#include <phantomdb/table/constraints/reference_key.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
 #include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/modifier.hpp>

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/schema/entry_value.hpp>
+#include <phantomdb/table/constraints/row_errors.hpp>
 #include <phantomdb/table/writer.hpp>
 
 #include <algorithm>
