@@ -1,7 +1,7 @@
 /// @file Lists the built-in trigger functions. Triggers store their IDs.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/object_id.hpp>
 
 #include <string_view>
 

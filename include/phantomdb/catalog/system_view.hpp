@@ -9,7 +9,7 @@
 ///     table_* = n.nspname | c.relname short for table_catalog, table_schema and table_name
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <string>
 #include <string_view>

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <phantomdb/client/server_connection.hpp>
-#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/schema/table.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <map>
 #include <string>

@@ -3,8 +3,8 @@
 
 #include <phantomdb/base/array_view.hpp>
 #include <phantomdb/query/text_uses.hpp>
-#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/schema/table.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <cstdint>
 #include <string>

@@ -4,7 +4,7 @@
 /// or collation rules the index out.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 #include <phantomdb/schema/table_shape.hpp>
 
 namespace phantomdb::detail {

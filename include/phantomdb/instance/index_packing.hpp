@@ -3,7 +3,7 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/instance/data_directory.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <cstdint>
 #include <memory>

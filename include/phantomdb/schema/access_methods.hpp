@@ -5,7 +5,7 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <algorithm>
 #include <string>

@@ -3,7 +3,7 @@
 /// They are the entries of `index_descriptor::options` that begin with the position of their key: `0.siglen=32`.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <string>
 #include <string_view>

@@ -3,7 +3,7 @@
 
 #include <phantomdb/codec/column_shape.hpp>
 #include <phantomdb/codec/engine.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <map>
 #include <optional>

@@ -1,7 +1,7 @@
 /// @file Defines the keys of path indexes: expressions of the form `phantom.path(column, 'a.b')`.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <string_view>
 #include <vector>

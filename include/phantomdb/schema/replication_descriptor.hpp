@@ -1,4 +1,4 @@
-/// @file Defines what the catalog keeps of change feeds, publications and subscriptions.
+/// @file Defines what the catalog keeps of publications and subscriptions.
 #pragma once
 
 #include <cstdint>
@@ -6,20 +6,6 @@
 #include <vector>
 
 namespace phantomdb::schema {
-
-/// What is written beside the rows of a table: table/feed/change_feed.hpp.
-struct feed_descriptor {
-    std::int64_t keep_seconds = 0;  ///< how long changes are kept; 0: they are not written
-    bool keeps_versions = false;    ///< when and where each row was written last; for replication
-
-    bool is_on() const { return keep_seconds != 0 || keeps_versions; }
-    friend bool operator==(feed_descriptor const&, feed_descriptor const&) = default;
-
-    template <class Archive>
-    void serialize(Archive& a, unsigned) {
-        a & keep_seconds & keeps_versions;
-    }
-};
 
 struct publication_descriptor {
     std::uint32_t id = 0, owner = 0;

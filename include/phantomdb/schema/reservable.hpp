@@ -1,7 +1,7 @@
 /// @file Defines what can be told of reservable columns from their table's descriptor: docs/internals/transactions.md.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -1,7 +1,8 @@
 /// @file Defines `routine_descriptor`: a function or procedure written in SQL or PL/pgSQL.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/object_access.hpp>
+#include <phantomdb/value/type.hpp>
 
 #include <cstdint>
 #include <string>

@@ -1,7 +1,8 @@
 /// @file Defines how keys in the store begin: with the id of the table, index or kind of record they belong to.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/codec/engine.hpp>
+#include <phantomdb/schema/object_id.hpp>
 
 #include <cstddef>
 #include <string>

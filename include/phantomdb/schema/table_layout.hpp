@@ -16,9 +16,9 @@
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/codec/key.hpp>
 #include <phantomdb/codec/row.hpp>
-#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/schema/key_path.hpp>
 #include <phantomdb/schema/store_keys.hpp>
+#include <phantomdb/value/object_names.hpp>
 
 #include <algorithm>
 #include <memory>

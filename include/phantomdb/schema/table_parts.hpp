@@ -1,7 +1,7 @@
 /// @file Defines the object IDs of what a table's descriptor holds: indexes, constraints, triggers and the like.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 namespace phantomdb::schema {
 

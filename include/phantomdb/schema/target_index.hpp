@@ -1,7 +1,7 @@
 /// @file Defines `target_index`: the unique index that a foreign key refers to.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 /// @file Defines the catalog's records of text search configurations and dictionaries.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/object_access.hpp>
 
 #include <cstdint>
 #include <string>

@@ -6,7 +6,6 @@
 #include <phantomdb/codec/archive.hpp>
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/mvcc/leader_link.hpp>
-#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/table/sequences.hpp>
 
 #include <cstdint>

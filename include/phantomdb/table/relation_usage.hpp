@@ -5,7 +5,7 @@
 /// a statement.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/object_id.hpp>
 
 #include <cstdint>
 #include <map>

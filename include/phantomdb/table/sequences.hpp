@@ -7,8 +7,9 @@
 #pragma once
 
 #include <phantomdb/codec/archive.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/sequence_descriptor.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
+#include <phantomdb/value/datum.hpp>
 
 #include <algorithm>
 #include <atomic>

@@ -2,6 +2,7 @@
 #include "cluster/groups_simulation/simulated_cluster.hpp"
 
 #include <phantomdb/codec/archive.hpp>
+#include <phantomdb/value/value.hpp>
 
 namespace phantomdb::test::groups {
 

@@ -33,7 +33,6 @@
 #include <phantomdb/mvcc/feed_records.hpp>
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
-#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/schema/saga_keys.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>

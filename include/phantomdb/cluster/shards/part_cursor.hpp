@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
+#include <phantomdb/value/value.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -16,6 +16,7 @@
 #include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/directory_lock.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
+#include <phantomdb/value/datum.hpp>
 
 #include <algorithm>
 #include <memory>

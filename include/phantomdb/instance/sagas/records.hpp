@@ -13,7 +13,7 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/mvcc/placed_sagas.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/object_id.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
 
 #include <cstdint>

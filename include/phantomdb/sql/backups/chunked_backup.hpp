@@ -10,6 +10,7 @@
 #include <phantomdb/instance/backup.hpp>
 #include <phantomdb/instance/backup_content.hpp>
 #include <phantomdb/sql/backups/log_objects.hpp>
+#include <phantomdb/value/type.hpp>
 
 namespace phantomdb::sql::backups {
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/object_id.hpp>
 
 #include <cstdint>
 #include <map>

@@ -1,7 +1,6 @@
 /// @file Defines `table_rules`: what a table computes for its rows and asks of them, without SQL.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/table/row_program.hpp>
 
 #include <cstddef>

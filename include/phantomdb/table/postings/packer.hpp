@@ -7,7 +7,7 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 #include <phantomdb/table/postings/key_format.hpp>
 #include <phantomdb/table/postings/seekable_scan.hpp>
 #include <phantomdb/table/sql_transaction.hpp>

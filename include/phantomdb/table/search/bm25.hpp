@@ -6,7 +6,7 @@
 /// The statistics are exactly those of the snapshot, so scores depend on neither packing nor shards.
 #pragma once
 
-#include <phantomdb/schema/descriptor.hpp>
+#include <phantomdb/schema/table_descriptor.hpp>
 #include <phantomdb/table/postings/segment_reader.hpp>
 
 #include <optional>
