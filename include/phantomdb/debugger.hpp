@@ -10,5 +10,6 @@
 
 #include <phantomdb/database/query_inspection.hpp>
 #include <phantomdb/phantomdb.hpp>
+#include <phantomdb/value/text_forms.hpp>
 
 #pragma GCC diagnostic pop

@@ -18,5 +18,6 @@
 #include <phantomdb/sql/composed_query.hpp>
 #include <phantomdb/sql/connection.hpp>
 #include <phantomdb/sql/upkeep.hpp>
+#include <phantomdb/value/text_forms.hpp>
 
 #pragma GCC diagnostic pop

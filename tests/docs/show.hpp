@@ -2,7 +2,7 @@
 #pragma once
 
 #include <phantomdb/phantomdb.hpp>
-#include <phantomdb/value/text_io.hpp>
+#include <phantomdb/value/text_forms.hpp>
 
 #include <cstddef>
 #include <cstdlib>

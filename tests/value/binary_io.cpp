@@ -1,4 +1,5 @@
 #include <phantomdb/value/binary_io.hpp>
+#include <phantomdb/value/bytea_text.hpp>
 #include <phantomdb/value/compare.hpp>
 #include <phantomdb/value/text_io.hpp>
 

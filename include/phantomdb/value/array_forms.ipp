@@ -6,6 +6,7 @@
 #include <phantomdb/value/binary_io.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/compare.hpp>
+#include <phantomdb/value/temporal_text.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>

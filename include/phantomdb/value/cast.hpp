@@ -3,6 +3,8 @@
 
 #include <phantomdb/value/castable.hpp>
 #include <phantomdb/value/compare.hpp>
+#include <phantomdb/value/float_text.hpp>
+#include <phantomdb/value/json.hpp>
 #include <phantomdb/value/record_forms.hpp>
 #include <phantomdb/value/text_io.hpp>
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/env/per_thread.hpp>
+#include <phantomdb/value/interval_text.hpp>
 #include <phantomdb/value/letter_case.hpp>
 #include <phantomdb/value/locale_settings.hpp>
 #include <phantomdb/value/packed.hpp>
@@ -20,6 +21,7 @@
 #include <phantomdb/value/packed/vectors.hpp>
 #include <phantomdb/value/packed/xml_forms.hpp>
 #include <phantomdb/value/packed/zoned_time.hpp>
+#include <phantomdb/value/uuid.hpp>
 
 namespace phantomdb {
 

@@ -2,20 +2,13 @@
 #pragma once
 
 #include <phantomdb/base/arena.hpp>
-#include <phantomdb/value/array_forms.hpp>
-#include <phantomdb/value/bytea_text.hpp>
-#include <phantomdb/value/float_text.hpp>
+#include <phantomdb/base/error.hpp>
+#include <phantomdb/value/datum.hpp>
 #include <phantomdb/value/format_settings.hpp>
-#include <phantomdb/value/interval_text.hpp>
-#include <phantomdb/value/json.hpp>
 #include <phantomdb/value/modifier.hpp>
 #include <phantomdb/value/numeric_text.hpp>
 #include <phantomdb/value/object_names.hpp>
-#include <phantomdb/value/record_forms.hpp>
-#include <phantomdb/value/temporal_styles.hpp>
-#include <phantomdb/value/temporal_text.hpp>
-#include <phantomdb/value/utf8.hpp>
-#include <phantomdb/value/uuid.hpp>
+#include <phantomdb/value/type.hpp>
 
 #include <charconv>
 #include <cstdint>

@@ -1,6 +1,7 @@
 /// @file Prints and parses values whose type is known only at run time.
 #pragma once
 
+#include <phantomdb/value/text_forms.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <algorithm>

@@ -10,7 +10,6 @@
 #include <phantomdb/storage/spill/key_set.hpp>
 #include <phantomdb/table/relation_usage.hpp>
 #include <phantomdb/table/sql_transaction.hpp>
-#include <phantomdb/table/table_access.hpp>
 
 #include <cstdint>
 #include <map>

@@ -9,6 +9,7 @@
 #include <phantomdb/query/ir.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/compare.hpp>
+#include <phantomdb/value/value.hpp>
 
 #include <algorithm>
 #include <functional>

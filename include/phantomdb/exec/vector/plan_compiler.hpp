@@ -14,6 +14,7 @@
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/plan/fragments.hpp>
 #include <phantomdb/plan/pipeline.hpp>
+#include <phantomdb/table/table_access.hpp>
 
 #include <map>
 #include <set>

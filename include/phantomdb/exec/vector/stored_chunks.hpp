@@ -8,6 +8,7 @@
 #include <phantomdb/exec/vector/narrow/operations.hpp>
 #include <phantomdb/exec/vector/operator_observer.hpp>
 #include <phantomdb/exec/vector/simd/word_kernels.hpp>
+#include <phantomdb/schema/table_layout.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -3,6 +3,7 @@
 #include <phantomdb/formats/parquet/assembler.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/document.hpp>
+#include <phantomdb/value/json.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <cmath>

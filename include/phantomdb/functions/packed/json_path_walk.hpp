@@ -8,6 +8,7 @@
 #include <phantomdb/functions/packed/registry.hpp>
 #include <phantomdb/value/cast.hpp>
 #include <phantomdb/value/packed/json_path.hpp>
+#include <phantomdb/value/temporal_text.hpp>
 
 namespace phantomdb::packed {
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/functions/packed/registry.hpp>
+#include <phantomdb/value/float_text.hpp>
 #include <phantomdb/value/letter_case.hpp>
 
 #include <algorithm>

@@ -9,6 +9,7 @@
 #include <phantomdb/functions/text_search/analyzer.hpp>
 #include <phantomdb/table/index/index_rows.hpp>
 #include <phantomdb/table/search/bm25.hpp>
+#include <phantomdb/value/float_text.hpp>
 #include <phantomdb/value/text_io.hpp>
 
 #include <cmath>

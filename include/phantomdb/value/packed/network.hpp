@@ -4,6 +4,7 @@
 ///     macaddr(8)   the octets
 #pragma once
 
+#include <phantomdb/value/bytea_text.hpp>
 #include <phantomdb/value/packed/forms.hpp>
 
 #include <algorithm>

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <phantomdb/value/packed/forms.hpp>
+#include <phantomdb/value/temporal_text.hpp>
 
 namespace phantomdb::packed {
 
