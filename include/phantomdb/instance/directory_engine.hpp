@@ -5,12 +5,10 @@
 /// 3. From then on definitions can change at any time, and whoever changes rows locks their tables (`definitions_can_change`).
 #pragma once
 
-#include <phantomdb/env/paths.hpp>
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/instance/index_packing.hpp>
-#include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/instance/rule_surroundings.hpp>
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/instance/simulation_hooks.hpp>

@@ -1,7 +1,9 @@
 /// @file Defines the members of `data_directory::engine` that open, close or call its shard.
 #pragma once
 
+#include <phantomdb/env/paths.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 
 namespace phantomdb {

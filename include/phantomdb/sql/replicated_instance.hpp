@@ -13,6 +13,7 @@
 #include <phantomdb/instance/archive/groups/archiver.hpp>
 #include <phantomdb/instance/archive/groups/group_archive.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
