@@ -86,12 +86,14 @@
 #include <phantomdb/exec/spread/fragment_choice.ipp>
 #include <phantomdb/exec/vector/join/chunk_hash_join.ipp>
 #include <phantomdb/exec/vector/join/column_store.ipp>
+#include <phantomdb/exec/vector/join/external_join.ipp>
 #include <phantomdb/exec/vector/join/join_table.ipp>
 #include <phantomdb/exec/vector/narrow/group_lookup.ipp>
 #include <phantomdb/exec/vector/narrow/operations.ipp>
 #include <phantomdb/exec/vector/narrow/per_entry_expression.ipp>
 #include <phantomdb/exec/vector/narrow/totals.ipp>
 #include <phantomdb/exec/vector/narrow/widening.ipp>
+#include <phantomdb/exec/vector/operators/window_run.ipp>
 #include <phantomdb/exec/vector/scan/columnar_scan.ipp>
 #include <phantomdb/exec/vector/scan/scan_filter.ipp>
 #include <phantomdb/exec/vector/scan/stored_chunks.ipp>
@@ -99,9 +101,7 @@
 #include <phantomdb/exec/vector/spill/batches.ipp>
 #include <phantomdb/exec/vector/spill/chunk_output.ipp>
 #include <phantomdb/exec/vector/spill/deferred_rows.ipp>
-#include <phantomdb/exec/vector/spill/external_join.ipp>
 #include <phantomdb/exec/vector/spill/set_filter.ipp>
-#include <phantomdb/exec/vector/spill/window_run.ipp>
 #include <phantomdb/formats/compressed_file.ipp>
 #include <phantomdb/formats/file_format.ipp>
 #include <phantomdb/formats/input_file.ipp>

@@ -6,6 +6,7 @@
 #include <phantomdb/exec/operators/loop_join.hpp>
 #include <phantomdb/exec/parallel/parallel_pipeline.hpp>
 #include <phantomdb/exec/vector/join/chunk_hash_join.hpp>
+#include <phantomdb/exec/vector/join/external_join.hpp>
 #include <phantomdb/exec/vector/listed_scan.hpp>
 #include <phantomdb/exec/vector/operators/apply_join.hpp>
 #include <phantomdb/exec/vector/operators/domain_join.hpp>
@@ -13,7 +14,6 @@
 #include <phantomdb/exec/vector/partition_scan.hpp>
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/exec/vector/read_ahead.hpp>
-#include <phantomdb/exec/vector/spill/external_join.hpp>
 #include <phantomdb/plan/index_conditions.hpp>
 #include <phantomdb/plan/rewrite/properties.hpp>
 #include <phantomdb/table/request_meter.hpp>

@@ -7,8 +7,8 @@
 /// 4. A full or mirrored join then passes on the right rows that it still owes.
 #pragma once
 
+#include <phantomdb/exec/vector/join/external_join.hpp>
 #include <phantomdb/exec/vector/join/probe_keys.hpp>
-#include <phantomdb/exec/vector/spill/external_join.hpp>
 
 namespace phantomdb::exec {
 

@@ -82,7 +82,7 @@ struct window_rows {
     window_bound start, end;
     std::vector<window_call> calls;
 
-    /// It is defined in exec/vector/spill/window_run.ipp.
+    /// It is defined in exec/vector/operators/window_run.ipp.
     flow_signal run(dynamic_context& context, chunk_sink sink);
 };
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include <phantomdb/exec/vector/spill/external_join.hpp>
+#include <phantomdb/exec/vector/join/external_join.hpp>
 #include <phantomdb/exec/vector/spill/row_buffer.hpp>
 
 #include <bit>
