@@ -196,6 +196,7 @@
 #include <phantomdb/table/constraints/exclusion.ipp>
 #include <phantomdb/table/constraints/exclusion_locks.ipp>
 #include <phantomdb/table/constraints/exclusion_search.ipp>
+#include <phantomdb/table/constraints/older_document_keys.ipp>
 #include <phantomdb/table/constraints/partition_references.ipp>
 #include <phantomdb/table/constraints/references.ipp>
 #include <phantomdb/table/constraints/row_errors.ipp>
@@ -207,7 +208,6 @@
 #include <phantomdb/table/index/columnar_method.ipp>
 #include <phantomdb/table/index/entry_decoder.ipp>
 #include <phantomdb/table/index/index_rows.ipp>
-#include <phantomdb/table/index/older_document_keys.ipp>
 #include <phantomdb/table/index/path_method.ipp>
 #include <phantomdb/table/index/path_scan.ipp>
 #include <phantomdb/table/index/pattern_prefix.ipp>
