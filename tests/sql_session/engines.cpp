@@ -3,6 +3,7 @@
 #include "sql_session/stage.hpp"
 
 #include <phantomdb/codec/engine.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/table/index/unfinished_indexes.hpp>
 

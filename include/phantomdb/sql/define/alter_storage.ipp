@@ -1,6 +1,7 @@
 /// @file Defines the parts of ALTER TABLE that change storage parameters and access methods.
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/replication.hpp>

@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/bind/collations.hpp>
 #include <phantomdb/sql/define/database.hpp>
 #include <phantomdb/sql/define/ddl.hpp>

@@ -1,3 +1,4 @@
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>

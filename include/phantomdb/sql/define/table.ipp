@@ -1,3 +1,4 @@
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/schema/access_methods.hpp>
 #include <phantomdb/schema/entry_value.hpp>

@@ -1,5 +1,6 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>

@@ -1,5 +1,6 @@
 /// @file Defines `compile` and `fit_plan`: how a statement gets its plan, and how long it keeps it.
 #include <phantomdb/cluster/placed_rows.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/plan/optimizer.hpp>
 #include <phantomdb/plan/side_effects.hpp>
 #include <phantomdb/schema/entry_value.hpp>

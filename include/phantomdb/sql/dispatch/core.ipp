@@ -1,5 +1,6 @@
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
 #include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -1,6 +1,7 @@
 /// @file Defines the calls of `session` for PostgreSQL's extended query protocol: Parse, Bind, Execute and Sync.
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/dispatch/client_call.hpp>
 #include <phantomdb/sql/dispatch/coming_lookups.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/instance/prepared_transactions.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/table/leader_questions.hpp>
 

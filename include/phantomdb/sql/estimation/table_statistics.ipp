@@ -2,6 +2,7 @@
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/row_security.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/estimation/partition_samples.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>

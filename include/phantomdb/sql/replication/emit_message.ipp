@@ -6,6 +6,7 @@
 ///     11 · 0 · 'v' · 'm'    →  the time of the newest such commit
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
 #include <phantomdb/sql/replication/stream_records.hpp>

@@ -1,6 +1,7 @@
 /// @file Creates, sets up, advances and drops replication origins.
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/replication/origin_records.hpp>
 #include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/replication/slots.hpp>

@@ -1,6 +1,7 @@
 /// @file Defines what sql/routine/triggers.hpp declares.
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/schema/partitions.hpp>
 #include <phantomdb/schema/view_triggers.hpp>
 #include <phantomdb/sql/instance_state.hpp>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/exported_snapshots.hpp>
 

@@ -1,3 +1,4 @@
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/reader_barriers.hpp>
 #include <phantomdb/table/table_locks.hpp>

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/functions/collation_library.hpp>
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/replication/slots.hpp>
 #include <phantomdb/sql/system/brin_functions.hpp>
 #include <phantomdb/sql/system/session_information.hpp>

@@ -1,6 +1,7 @@
 /// @file Defines the rows of pg_cursors, pg_prepared_statements, pg_prepared_xacts and pg_db_role_setting. Private to the library.
 #pragma once
 
+#include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
