@@ -237,7 +237,7 @@ std::uint64_t import_binary_copy(session_core& session, std::string const& table
 
 std::string run_copy_in(session_core& session, prepared_statement const& prepared, result_sink& sink) {
     ast node = prepared.node();
-    if (session.read_only) {
+    if (session.modes.read_only) {
         auto const name = ddl::name_of(node["relation"]);
         auto const relation = session.names().find(name.schema, name.name);
         if (!relation || !temporary_writes::are_allowed(session, relation->id))
@@ -272,7 +272,7 @@ std::string run_copy_in(session_core& session, prepared_statement const& prepare
     }
     copy_request const request = request_of(node, std::move(columns));
     text_decoder decoder = decoder_of(node, session);
-    session.statement_ran = true;
+    session.current.statement_ran = true;
     std::optional<copy_condition> condition;
     if (node["whereClause"]) condition.emplace(session, prepared, *table, ordinals);
     bool const is_binary = request.format == copy_request::layout::binary;

@@ -104,7 +104,7 @@ public:
 private:
     /// Returns whether the table is newer than the transaction and than each of its savepoints.
     bool fails_with_its_table() const {
-        auto const& savepoints = session_.savepoints;
+        auto const& savepoints = session_.current.savepoints;
         return !session_.is_attached() && session_.routines.innermost == nullptr &&
                !session_.committed_catalog().table(table_->id) &&
                (savepoints.empty() || !savepoints.back().catalog->table(table_->id));

@@ -14,9 +14,9 @@ void start_debugger(session_core& session, std::string text) {
             .with_detail("It runs the statement in a session of its own.")
             .with_hint("Commit or roll back first.");
     }
-    session.debugger.reset();
+    session.debugging.debugger.reset();
     try {
-        session.debugger = std::make_shared<debugger>(session, std::move(text));
+        session.debugging.debugger = std::make_shared<debugger>(session, std::move(text));
     } catch (error& wrong) {
         wrong.position = {};  // in the argument, not in the text that the client has sent
         throw;
@@ -28,17 +28,17 @@ void start_debugger(session_core& session, std::string text) {
 }  // namespace
 
 std::string answer(session_core& session, function_id which, std::span<nullable_datum const> arguments) {
-    if (session.is_debugged || (session.debugger && session.debugger->is_busy()))
+    if (session.debugging.is_debugged || (session.debugging.debugger && session.debugging.debugger->is_busy()))
         throw error(errc::feature_not_supported, "the debugger cannot be called from a statement or condition in it");
     // The caller could read the rows afterwards.
-    if (session.acts_as_definer)
+    if (session.authorization.acts_as_definer)
         throw error(errc::insufficient_privilege, "the debugger cannot be used within a security-definer function");
     if (which == function_id::debug_start) start_debugger(session, std::string(arguments[0].value.t));
-    if (!session.debugger) {
+    if (!session.debugging.debugger) {
         throw error(errc::object_not_in_prerequisite_state, "no statement is in the debugger")
             .with_hint("Start one with SELECT phantom.debug('statement').");
     }
-    std::shared_ptr<debugger> const current = session.debugger;
+    std::shared_ptr<debugger> const current = session.debugging.debugger;
     auto const operator_number = [&] { return static_cast<int>(arguments[0].value.i); };
     switch (which) {
         case function_id::debug_step: current->step(); break;

@@ -28,22 +28,23 @@ std::unique_ptr<session_core> session_like(session_core& model) {
     options.user = model.options.user;
     options.identity = model.options.identity;
     options.client_address = model.options.client_address;
-    options.application_name = "debugger of " + std::to_string(model.number);
+    options.application_name = "debugger of " + std::to_string(model.number());
     auto copy = std::make_unique<session_core>(model.shared, std::move(options));
-    copy->is_debugged = true;
-    copy->server_address = model.server_address;
+    copy->debugging.is_debugged = true;
+    copy->set_server_address(std::string(model.server_endpoint()));
     copy->set_role("session_authorization", model.facts.session_user, session_settings::scope::session);
     copy->set_role("role", model.settings.raw("role"), session_settings::scope::session);
-    if (copy->login_role != model.login_role || copy->session_role != model.session_role || copy->role != model.role) {
+    if (copy->authorization.login_role != model.authorization.login_role ||
+        copy->authorization.session_role != model.authorization.session_role || copy->role != model.role) {
         throw error(errc::insufficient_privilege,
                     "a role of this session was dropped or renamed, and another has its name")
             .with_hint("Connect again to use the debugger.");
     }
     copy->begin(block_state::block);
     copy->numbers_taken = model.numbers_taken;
-    copy->level = model.level;
-    copy->level_name = model.level_name;
-    copy->read_only = model.read_only || copy->follows;
+    copy->modes.level = model.modes.level;
+    copy->modes.level_name = model.modes.level_name;
+    copy->modes.read_only = model.modes.read_only || copy->routing().follows;
 
     session_settings settings = model.settings;
     settings.is_superuser = copy->settings.is_superuser;
@@ -104,7 +105,7 @@ debugger::debugger(session_core& owner, std::string text)
         }
     }
     session_ = session_like(owner);
-    pid_ = session_->number;
+    pid_ = session_->number();
     thread_ = env::stacked_thread(stack_bytes, [this] { run(); });
     try {
         await_stop();
@@ -294,8 +295,8 @@ void debugger::run() noexcept {
     };
     try {
         env::memory_gauge::begin_statement();
-        cancellable const here(&session.cancelled);
-        session.sink = this;
+        cancellable const here(session.cancel_flag());
+        session.output.sink = this;
         session.watch.observer = this;
         session.watch.begin_message(text_);
         session.start_statement();

@@ -74,7 +74,7 @@ void fill_running_plans(system_rows& rows) {
     {
         std::lock_guard const hold(rows.session.shared.sessions_mutex);
         for (auto const& [pid, entry] : rows.session.shared.sessions) {
-            if (entry.core == &rows.session.core() || !sees_role(rows.session, entry.role)) continue;
+            if (pid == rows.session.number() || !sees_role(rows.session, entry.role)) continue;
             session_status const before = entry.core->watch.status();
             plan_progress progress = entry.core->watch.progress();
             if (!progress.query) continue;
@@ -109,17 +109,17 @@ void fill_running_plans(system_rows& rows) {
 }
 
 void fill_debug_state(system_rows& rows) {
-    if (!rows.session.core().debugger) return;
-    debug::debugger const& debugger = *rows.session.core().debugger;
+    if (!rows.session.debugging.debugger) return;
+    debug::debugger const& debugger = *rows.session.debugging.debugger;
     debug::debug_status const now = debugger.status();
     rows.add(debugger.pid(), debugger.text(), debug::debug_phase_names[static_cast<std::size_t>(now.phase)],
              or_null(now.operator_number), now.message, or_null(now.sqlstate), or_null(now.ends_at));
 }
 
 void fill_debug_operators(system_rows& rows) {
-    if (!rows.session.core().debugger) return;
-    debug::debug_status const now = rows.session.core().debugger->status();
-    auto const& list = rows.session.core().debugger->operators().all();
+    if (!rows.session.debugging.debugger) return;
+    debug::debug_status const now = rows.session.debugging.debugger->status();
+    auto const& list = rows.session.debugging.debugger->operators().all();
     auto states = operator_states(list, now.counters);
     for (std::string_view& state : states) {
         if (state == "working") state = "under way";
@@ -145,8 +145,8 @@ void fill_debug_operators(system_rows& rows) {
 }
 
 void fill_debug_rows(system_rows& rows) {
-    if (!rows.session.core().debugger) return;
-    auto const& list = rows.session.core().debugger->operators().all();
+    if (!rows.session.debugging.debugger) return;
+    auto const& list = rows.session.debugging.debugger->operators().all();
     for (std::size_t i = 0; i < list.size(); ++i) {
         debug::debugged_operator const& entry = list[i];
         for (std::size_t r = 0; r < entry.sample_numbers.size(); ++r) {

@@ -20,8 +20,8 @@ namespace phantomdb::sql::ddl {
 
 bool table_alteration::has_rows() {
     bool any = false;
-    session_.core().query_all_rows("SELECT 1 FROM ONLY " + written() + " LIMIT 1",
-                                   [&](std::span<nullable_datum const>) { any = true; });
+    session_.query_all_rows("SELECT 1 FROM ONLY " + written() + " LIMIT 1",
+                            [&](std::span<nullable_datum const>) { any = true; });
     return any;
 }
 

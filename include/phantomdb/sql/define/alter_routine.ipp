@@ -86,7 +86,7 @@ bool is_redundant_grant(session_context& session, ast grant, ast object) {
     for (ast argument : object.list("objargs"))
         list.append(list.empty() ? "" : ",")
             .append(declared_type_text(names, pl::declared_type_of(argument, {}, names)));
-    object_lookup const objects = lookup_of(session.core(), names);
+    object_lookup const objects = lookup_of(session, names);
     std::string const qualified = "pg_catalog." + quote_name(name.name);
     if (object.flag("args_unspecified") ? !objects.look_up(type_id::regproc, qualified)
                                         : !objects.look_up(type_id::regprocedure, qualified + "(" + list + ")"))

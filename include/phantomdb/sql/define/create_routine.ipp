@@ -226,10 +226,11 @@ void check_routine_body(session_context& session, shared_routine const& entry) {
     if (is_generic && !entry->body_path.empty())
         refuse_routine("SQL function with unquoted function body cannot have polymorphic arguments");
     if (session.settings.raw("check_function_bodies") != "on" && entry->body_path.empty()) return;
-    pl::routine_surroundings const inside(session.core(), *entry);
-    auto const code = pl::compile_routine(session.core(), entry, {entry->id, {type_id::int4}, {type_id::int4}}, 0);
-    if (!code->is_sql) pl::report_shadowed_variables(session.core(), *code);
-    if (code->is_sql && !is_generic) pl::frame(session.core(), *code).check_sql_body();
+    session_core& core = session.core();
+    pl::routine_surroundings const inside(core, *entry);
+    auto const code = pl::compile_routine(core, entry, {entry->id, {type_id::int4}, {type_id::int4}}, 0);
+    if (!code->is_sql) pl::report_shadowed_variables(core, *code);
+    if (code->is_sql && !is_generic) pl::frame(core, *code).check_sql_body();
 }
 
 void apply_routine_setting(session_context& session, schema::routine_descriptor& entry, ast set,

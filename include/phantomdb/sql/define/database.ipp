@@ -22,7 +22,7 @@ namespace phantomdb::sql::ddl {
 namespace {
 
 void refuse_block(session_context& session, std::string_view what) {
-    if (session.block != block_state::block) return;
+    if (session.current.block != block_state::block) return;
     throw error(errc::active_sql_transaction, std::string(what) + " cannot run inside a transaction block");
 }
 

@@ -97,9 +97,10 @@ void store_comments(session_core& session, std::map<schema::comment_address, std
 
 std::string change_descriptions(session_core& session, bound_statement const& bound,
                                 std::function<void(row_forwarder&)> const& run) {
-    if (session.read_only) throw session.refuse_writing("cannot execute " + bound.tag + " in a read-only transaction");
+    if (session.modes.read_only)
+        throw session.refuse_writing("cannot execute " + bound.tag + " in a read-only transaction");
     if (!session.is_superuser()) refuse_access("table", "pg_description");
-    if (session.kept_notices != nullptr)
+    if (session.output.kept_notices != nullptr)
         throw error(errc::feature_not_supported, "pg_description cannot be changed while a DDL statement runs");
     session.see_group();
     std::vector<result_column> const columns(description_changes::width);

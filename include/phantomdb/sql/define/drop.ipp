@@ -498,7 +498,7 @@ void require_no_reference(session_context& session, schema::table_descriptor con
 std::string drop(session_context& session, ast node, std::string_view) {
     std::string_view type = node.text("removeType");
     bool missing_ok = node.flag("missing_ok"), cascade = node.text("behavior") == "DROP_CASCADE";
-    if (node.flag("concurrent") && session.block == block_state::block)
+    if (node.flag("concurrent") && session.current.block == block_state::block)
         throw error(errc::active_sql_transaction, "DROP INDEX CONCURRENTLY cannot run inside a transaction block");
     session.edit();
     dropping plan(session);

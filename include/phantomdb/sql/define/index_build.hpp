@@ -40,12 +40,12 @@ public:
     index_build(session_context& session, schema::object_id object, schema::engine method, bool commits_ahead)
         : session_(session) {
         // At the higher levels the transaction itself would not see what was committed since its snapshot.
-        if (!commits_ahead || session.level != mvcc::isolation::read_committed) {
+        if (!commits_ahead || session.modes.level != mvcc::isolation::read_committed) {
             writer_.emplace(session.writing(*session.transaction()));
             return;
         }
-        if (session.unfinished.empty()) erase_unfinished(session.begin_apart());
-        session.unfinished.push_back(object);
+        if (session.current.unfinished.empty()) erase_unfinished(session.begin_apart());
+        session.current.unfinished.push_back(object);
         session.transaction()->lock(exec::unfinished_index_key(object));
         session.transaction()->erase(exec::unfinished_index_key(object));
         // The entries go to the root group, because no other transaction knows a rule that is not committed.

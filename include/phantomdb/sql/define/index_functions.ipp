@@ -271,8 +271,9 @@ void bind_index_functions(session_context& session, schema::table_descriptor con
     // Writing the functions makes a concurrent CREATE OR REPLACE wait, and then see this index.
     for (schema::object_id const id : reachable_functions(session.edit().now(), session.database, table, index).ids)
         session.edit().put(schema::routine_descriptor(*session.edit().now().get<schema::routine_descriptor>(id)));
-    pl::index_call_scope const scope(session.core(), table, index);
-    body_translator translator(session.core(), is_portable);
+    session_core& core = session.core();
+    pl::index_call_scope const scope(core, table, index);
+    body_translator translator(core, is_portable);
     if (translator.add_all(sites)) index.routine_bodies = std::move(translator.bodies);
     else if (!schema::paths_of(index).empty())
         throw error(errc::feature_not_supported,

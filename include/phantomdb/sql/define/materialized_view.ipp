@@ -64,7 +64,7 @@ void check_concurrent_refresh(schema::table_descriptor const& table, bool emptie
 void empty_materialized(session_context& session, schema::table_descriptor const& table) {
     erase_all(session, table.id);
     for (auto const& index : table.indexes) erase_all(session, index.id);
-    session.changed[table.id] = {.truncated = true};
+    session.current.changed[table.id] = {.truncated = true};
     session.edit().put(table);
     session.finish_edit();
 }

@@ -42,11 +42,11 @@ private:
                                    table.foreign_keys.empty() && table.triggers.empty() && !table.feed.is_on() &&
                                    !layout_->in_partition_tree;
         // An earlier load has committed the table's engine and placement, which the transaction may have changed since.
-        if (std::ranges::count(session_->unfinished, table.id) != 0) return false;
+        if (std::ranges::count(session_->current.unfinished, table.id) != 0) return false;
         // Rows that are committed ahead would go to the root group instead of their own.
         if (session_->transaction()->has_written(cluster::object_rule_key(table.id))) return false;
         // A transaction that has committed ahead cannot be prepared. TRUNCATE erases its span only with the commit.
-        return has_only_rows && session_->level == mvcc::isolation::read_committed &&
+        return has_only_rows && session_->modes.level == mvcc::isolation::read_committed &&
                session_->shared.configuration.number("max_prepared_transactions") == 0 &&
                !session_->transaction()->has_written(storage::object_prefix(table.id));
     }

@@ -108,9 +108,8 @@ private:
             parsed_script const probe =
                 parse("SELECT WHERE (" + std::string(written) + ") IS NULL");  // WHERE allows no aggregates or sets.
             static_cast<void>(sql::bind(probe.statements().front().node, probe.text(), session_.binding()));
-            session_.core().query_all_rows("SELECT (" + std::string(written) + ")",
-                                           [&](std::span<nullable_datum const> row) { result.assign(type, row[0]); },
-                                           {type});
+            session_.query_all_rows("SELECT (" + std::string(written) + ")",
+                                    [&](std::span<nullable_datum const> row) { result.assign(type, row[0]); }, {type});
         } catch (error& failure) {
             if (failure.position != 0) failure.position = character_position(text_, expression.location());
             throw;

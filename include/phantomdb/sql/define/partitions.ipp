@@ -164,7 +164,7 @@ void detach_partition(session_context& session, schema::object_id id, ast comman
     auto const parent = session.edit().now().table(id);
     require_partitioned(*parent);
     if (command.flag("concurrent")) {
-        if (session.block == block_state::block)
+        if (session.current.block == block_state::block)
             throw error(errc::active_sql_transaction,
                         "ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block");
         if (schema::default_partition(session.edit().now(), *parent))

@@ -173,7 +173,7 @@ void add_schema_or_database(session_context& session, ast node, index_rebuild& r
 
 std::string reindex(session_context& session, ast node, std::string_view text) {
     std::string_view const kind = node.text("kind");
-    if (session.read_only) throw session.refuse_writing("cannot execute REINDEX in a read-only transaction");
+    if (session.modes.read_only) throw session.refuse_writing("cannot execute REINDEX in a read-only transaction");
     bool concurrently = false, verbose = false;
     for (ast const option : node.list("params")) {
         std::string_view const name = option.text("defname");
@@ -182,9 +182,9 @@ std::string reindex(session_context& session, ast node, std::string_view text) {
         else if (name == "tablespace") refuse_tablespace(option["arg"].text("sval"));
         else throw error(errc::syntax_error, "unrecognized REINDEX option \"" + std::string(name) + "\"");
     }
-    if (concurrently && session.block == block_state::block)
+    if (concurrently && session.current.block == block_state::block)
         throw error(errc::active_sql_transaction, "REINDEX CONCURRENTLY cannot run inside a transaction block");
-    bool const is_concurrent = concurrently && session.level == mvcc::isolation::read_committed;
+    bool const is_concurrent = concurrently && session.modes.level == mvcc::isolation::read_committed;
     if (concurrently && !is_concurrent) note_waiting_writers(session);
     index_rebuild rebuild(session, is_concurrent, verbose);
     if (kind == "REINDEX_OBJECT_TABLE") add_named_table(session, node, text, rebuild);

@@ -41,7 +41,7 @@ void each_stored_batch(session_context& session, schema::object_id table, Visit 
 
 /// 40001 where the transaction keeps a snapshot from before the newest rows of a table: a definition has to hold for them, too.
 void require_newest_rows(session_context& session, schema::object_id table) {
-    if (session.level == mvcc::isolation::read_committed) return;
+    if (session.modes.level == mvcc::isolation::read_committed) return;
     std::string const from = table_begin(table), to = table_begin(table + 1);
     auto const seen = session.transaction()->view(), newest = session.transaction()->latest_view();
     auto a = seen.scan(from, to), b = newest.scan(from, to);
@@ -172,7 +172,7 @@ void each_stored_row(session_context& session, schema::table_layout const& layou
 void verify_check(session_context& session, schema::table_descriptor const& table,
                   schema::check_descriptor const& check) {
     require_newest_rows(session, table.id);
-    session.core().query_all_rows(
+    session.query_all_rows(
         "SELECT 1 FROM ONLY " + written(table) + " WHERE NOT (" + check.expression + ") LIMIT 1",
         [&](std::span<nullable_datum const>) {
             if (auto const& origin = check.origin) throw exec::outside_domain(origin.domain_name, origin.rule);
@@ -226,15 +226,15 @@ void verify_keys_over(session_context& session, schema::table_descriptor const& 
 
 void verify_not_null(session_context& session, schema::table_descriptor const& table, std::size_t column) {
     require_newest_rows(session, table.id);
-    session.core().query_all_rows("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
-                                      quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
-                                  [&](std::span<nullable_datum const>) {
-                                      throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
-                                                                                "\" of relation \"" + table.name +
-                                                                                "\" contains null values")
-                                          .on_table(table.schema_name, table.name)
-                                          .on_column(table.columns[column].name);
-                                  });
+    session.query_all_rows("SELECT 1 FROM ONLY " + written(table) + " WHERE num_nulls(" +
+                               quote_name(table.columns[column].name) + ") = 1 LIMIT 1",
+                           [&](std::span<nullable_datum const>) {
+                               throw error(errc::not_null_violation, "column \"" + table.columns[column].name +
+                                                                         "\" of relation \"" + table.name +
+                                                                         "\" contains null values")
+                                   .on_table(table.schema_name, table.name)
+                                   .on_column(table.columns[column].name);
+                           });
 }
 
 void erase_all(session_context& session, schema::object_id id) {
@@ -247,7 +247,7 @@ void erase_all(session_context& session, schema::object_id id) {
 }
 
 void run_pending_checks(session_context& session, schema::table_descriptor const& table) {
-    pl::refuse_table_in_use(session.core(), "ALTER TABLE", [&](schema::object_id id) { return id == table.id; });
+    pl::refuse_table_in_use(session, "ALTER TABLE", [&](schema::object_id id) { return id == table.id; });
     auto const holds_row_of_table = [&](exec::pending_check const& check) {
         if (check.what != exec::pending_check::kind::parent_row) return check.table == table.id;
         auto const child = session.catalog().table(check.table);
@@ -286,7 +286,7 @@ void write_again(session_context& session, schema::object_id id, mvcc::move_prog
 bool is_moved_online(session_context& session, schema::object_id table, schema::object_id object) {
     if (!mvcc::moves_online(*session.shared.shard)) return false;
     // To who keeps a snapshot, rows that others have moved would look changed.
-    if (session.level != mvcc::isolation::read_committed) return false;
+    if (session.modes.level != mvcc::isolation::read_committed) return false;
     auto const committed = session.shared.catalog.current()->table(table);
     return committed && schema::engines_of(*committed).contains(object);
 }
@@ -348,7 +348,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     for (std::size_t i : living) types.push_back(after.columns[i].type);
     std::vector<nullable_datum> cells(after.columns.size());
     arena memory;
-    session.core().query_all_rows(
+    session.query_all_rows(
         query,
         [&](std::span<nullable_datum const> row) {
             for (std::size_t i = 0; i < living.size(); ++i)

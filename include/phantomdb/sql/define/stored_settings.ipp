@@ -103,7 +103,7 @@ void try_stored_settings(session_context& session, Apply const& apply) {
             }
         }
     };
-    auto const role = session.catalog().role(session.login_role);
+    auto const role = session.catalog().role(session.authorization.login_role);
     try_list(session.catalog().database(session.database)->settings, session.database, setting_source::database);
     try_list(role->settings, 0, setting_source::user);
     try_list(role->settings, session.database, setting_source::database_user);
@@ -129,7 +129,7 @@ void apply_stored_role(session_context& session) {
         if (one.name != "role") return;
         session.set_role("role", one.text, session_settings::scope::session);
         session.settings.commit();
-        session.start_role = one.text;
+        session.authorization.start_role = one.text;
     });
 }
 

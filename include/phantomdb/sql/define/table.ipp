@@ -242,7 +242,7 @@ std::string create_table_as(session_context& session, prepared_statement const& 
 }
 
 std::string create_index(session_context& session, ast node, std::string_view text) {
-    if (node.flag("concurrent") && session.block == block_state::block) {
+    if (node.flag("concurrent") && session.current.block == block_state::block) {
         throw error(errc::active_sql_transaction, "CREATE INDEX CONCURRENTLY cannot run inside a transaction block");
     }
     session.edit();
@@ -252,7 +252,7 @@ std::string create_index(session_context& session, ast node, std::string_view te
     if (node.flag("concurrent") && before->is_partitioned())
         throw error(errc::feature_not_supported,
                     "cannot create index on partitioned table \"" + before->name + "\" concurrently");
-    bool const is_concurrent = node.flag("concurrent") && session.level == mvcc::isolation::read_committed;
+    bool const is_concurrent = node.flag("concurrent") && session.modes.level == mvcc::isolation::read_committed;
     if (node.flag("concurrent") && !is_concurrent) note_waiting_writers(session);
     if (is_concurrent) session.transaction()->lock(exec::concurrent_build_lock_key(before->id));
     else session.lock_for_definition(before->id);
@@ -340,7 +340,7 @@ std::string truncate(session_context& session, ast node, std::string_view text) 
         for (auto const& table : all.tables) session.lock_for_definition(table->id);
     } while (session.catch_up_with_definitions(all.tables));
     for (auto const& table : all.tables)
-        pl::refuse_table_in_use(session.core(), "TRUNCATE", [&](schema::object_id id) { return id == table->id; });
+        pl::refuse_table_in_use(session, "TRUNCATE", [&](schema::object_id id) { return id == table->id; });
     pl::running_statement triggers(session.core(), {});
     for (auto const& table : all.tables)
         triggers.begin_rows(*session.layouts.of(table), schema::trigger_event::truncate, {});
@@ -355,7 +355,7 @@ std::string truncate(session_context& session, ast node, std::string_view text) 
             if (!index.primary) erase_all(session, index.id);
         }
         exec::record_truncation(*session.transaction(), *table, options);
-        session.changed[table->id] = {.truncated = true};
+        session.current.changed[table->id] = {.truncated = true};
         if (!node.flag("restart_seqs")) continue;
         for (auto const& [id, sequence] : session.catalog().sequences()) {
             if (sequence->owner_table == table->id) session.restart_sequence(*sequence, sequence->start);

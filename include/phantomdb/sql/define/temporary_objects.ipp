@@ -36,8 +36,8 @@ cluster::node_id first_node_of(session_core const& session) {
 class cleanup_rights {
 public:
     explicit cleanup_rights(session_core& session)
-        : session_(session), role_(session.role), was_read_only_(session.read_only) {
-        set(oldest_superuser(session), session.follows);
+        : session_(session), role_(session.role), was_read_only_(session.modes.read_only) {
+        set(oldest_superuser(session), session.routing().follows);
     }
     ~cleanup_rights() { set(role_, was_read_only_); }
     cleanup_rights(cleanup_rights const&) = delete;
@@ -46,7 +46,7 @@ public:
 private:
     void set(schema::object_id role, bool read_only) {
         session_.role = role;
-        session_.read_only = read_only;
+        session_.modes.read_only = read_only;
         session_.transaction()->set_read_only(read_only);
     }
 
@@ -83,7 +83,7 @@ schema::schema_descriptor const& temporary_objects::ensure_schema() {
         place.database = session_.database;
         place.name = schema::temporary_schema_name(schema_);
         place.access.owner = oldest_superuser(session_);  // other sessions of the same role get no rights
-        if (session_.serves || first_node_of(session_) != raft::nobody)
+        if (session_.routing().serves || first_node_of(session_) != raft::nobody)
             place.comment = comment_of_claim(session_.shared.replica->status().self);
         edit.put(std::move(place));
     }
@@ -120,8 +120,8 @@ void temporary_objects::delete_rows(schema::table_descriptor const& table) {
     for (auto const& index : table.indexes) {
         if (!index.primary) ddl::erase_all(session_, index.id);
     }
-    session_.changed[table.id] = {};
-    session_.changed[table.id].truncated = true;
+    session_.current.changed[table.id] = {};
+    session_.current.changed[table.id].truncated = true;
 }
 
 void temporary_objects::before_commit() {
@@ -153,8 +153,8 @@ void temporary_objects::drop_in_own_transaction(schema::object_id id) noexcept {
     env::memory_gauge::exemption const unbounded;
     try {
         session_.begin(block_state::implicit);
-        session_.level = mvcc::isolation::read_committed;
-        session_.read_only = session_.follows;
+        session_.modes.level = mvcc::isolation::read_committed;
+        session_.modes.read_only = session_.routing().follows;
         session_.settings.set("lock_timeout", std::to_string(patience_ms), session_settings::scope::transaction);
         session_.settings.set("phantomdb.cluster_timeout", std::to_string(5 * patience_ms),
                               session_settings::scope::transaction);
@@ -187,7 +187,7 @@ bool temporary_objects::is_abandoned(schema::schema_descriptor const& place) con
 }
 
 void temporary_objects::drop_abandoned() noexcept {
-    if (session_.follows) return;
+    if (session_.routing().follows) return;
     auto const catalog = session_.context().catalog;
     for (auto const& [id, place] : catalog->schemas()) {
         if (place->database == session_.database && schema::is_temporary_schema(id, place->name) &&
@@ -198,8 +198,7 @@ void temporary_objects::drop_abandoned() noexcept {
 
 void temporary_objects::end_session() noexcept {
     if (schema_ == 0) return;
-    session_.terminated = false;
-    session_.clear_interrupt();
+    session_.clear_termination();
     drop_in_own_transaction(schema_);
     release_claim();
 }

@@ -170,7 +170,7 @@ std::string run_vacuum(session_core& session, ast node, std::string_view text) {
             throw error(errc::feature_not_supported, "ANALYZE option must be specified when a column list is provided");
         }
     }
-    if (how.vacuum && session.block == block_state::block) {
+    if (how.vacuum && session.current.block == block_state::block) {
         throw error(errc::active_sql_transaction, "VACUUM cannot run inside a transaction block");
     }
     std::vector<std::shared_ptr<schema::table_descriptor const>> tables;

@@ -24,12 +24,12 @@ auto guarded(session_core& session, result_sink* sink, Work work) {
     struct in_place {
         session_core& of;
         result_sink* before;
-        ~in_place() { of.sink = before; }
-    } const restore{session, session.sink};
-    session.sink = sink;
+        ~in_place() { of.output.sink = before; }
+    } const restore{session, session.output.sink};
+    session.output.sink = sink;
     session.clear_interrupt();  // what was to be cancelled is over
     try {
-        cancellable const here(&session.cancelled);
+        cancellable const here(session.cancel_flag());
         return work();
     } catch (error& wrong) {
         session.watch.count_error(wrong.code);

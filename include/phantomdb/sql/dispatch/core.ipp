@@ -68,15 +68,15 @@ session_core::session_core(instance::shared_state& where, session_options wanted
                     "database \"" + options.database + "\" is not currently accepting connections");
     }
     database = found->id;
-    role = session_role = login_role = described->id;
+    role = authorization.session_role = authorization.login_role = described->id;
     roles_set_.emplace(options.user, role);
     if (guarded_object const entered = guarded_object_of(catalog(), *found);
         (rights_on(catalog(), role, entered) & schema::rights::connect) == 0) {
         throw error(errc::insufficient_privilege, "permission denied for database \"" + options.database + "\"")
             .with_detail("User does not have CONNECT privilege.");
     }
-    configured = shared.configuration.now();
-    settings.configure(configured->values);
+    configured_ = shared.configuration.now();
+    settings.configure(configured_->values);
     settings.set_internal("config_file", shared.configuration.file());
     settings.set_internal("data_directory", shared.shard->directory());
     std::error_code unreadable;
@@ -90,21 +90,21 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     for (auto const& [name, text] : options.settings) settings.set_initial(name, text);
     if (!options.application_name.empty()) settings.set_initial("application_name", options.application_name);
     // A single server may become the first node of a cluster, where `serve` is the default.
-    outlives_leadership =
+    routing_.outlives_leadership =
         settings.active().writes_anywhere ||
         (!shared.replica && settings.describe("phantomdb.on_follower").source == setting_source::built_in);
     look_at_group();
     facts.user = facts.session_user = options.user;
     facts.database = options.database;
-    spill = open_spill_account(*this);
-    facts.spill = spill.get();
+    spill_ = open_spill_account(*this);
+    facts.spill = spill_.get();
     settings.on_role_change = [this] { settle_roles(); };
     ddl::apply_stored_role(*this);
     settings.on_reported_change = [this](std::string_view name, std::string const& now) {
-        if (sink) sink->parameter_changed(name, now);
+        if (output.sink) output.sink->parameter_changed(name, now);
         if (name == "application_name") {
             std::lock_guard hold(shared.sessions_mutex);
-            shared.sessions[number].application_name = now;
+            shared.sessions[number_].application_name = now;
         }
     };
     std::int64_t const max_senders = options.is_replication ? shared.configuration.number("max_wal_senders") : 0;
@@ -132,10 +132,10 @@ session_core::session_core(instance::shared_state& where, session_options wanted
         std::ranges::count_if(shared.sessions, is_here) >= found->connection_limit)
         throw error(errc::too_many_connections, "too many connections for database \"" + options.database + "\"");
     shared.usage.session_began(database);
-    number = shared.next_session++;
-    facts.process_id = number;
+    number_ = shared.next_session++;
+    facts.process_id = number_;
     ++shared.sessions_begun;
-    session_activity& activity = shared.sessions[number];
+    session_activity& activity = shared.sessions[number_];
     activity.core = this;
     activity.role = described->id;
     activity.database = options.database;
@@ -147,19 +147,19 @@ session_core::session_core(instance::shared_state& where, session_options wanted
 }
 
 session_core::~session_core() {
-    sink = nullptr;
-    debugger.reset();
+    output.sink = nullptr;
+    debugging.debugger.reset();
     rollback();
-    if (origin.id != 0) replication::release_origin(*this);
+    if (claims.origin.id != 0) replication::release_origin(*this);
     notifications.end_session();
     temporary.end_session();
     advisory.clear();
-    if (has_temporary_slots) shared.replication_slots.release_temporary(number);
+    if (claims.has_temporary_slots) shared.replication_slots.release_temporary(number_);
     watch.hand_in_runs();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += client.cache_hits;
     shared.cache_misses += client.cache_misses;
-    shared.sessions.erase(number);
+    shared.sessions.erase(number_);
 }
 
 // ---- running ----
@@ -169,10 +169,10 @@ void session_core::merge_usage() {
     running.usage.take([this](exec::usage_counters::by_relation const& counted) {
         for (auto const& [id, one] : counted) {
             watch.count_blocks(one.hits, one.reads);
-            auto const known = changed.find(id);
-            bool const truncated = known != changed.end() && known->second.truncated;
+            auto const known = current.changed.find(id);
+            bool const truncated = known != current.changed.end() && known->second.truncated;
             if (one.updated + one.deleted == 0 && !(truncated && one.inserted > 0)) continue;
-            table_changes& here = changed[id];
+            table_changes& here = current.changed[id];
             here.inserted += one.inserted;
             here.replaced += one.updated + one.deleted;
         }
@@ -182,28 +182,29 @@ void session_core::merge_usage() {
 
 exec::call_context session_core::call(arena& memory) {
     std::pair const seen(catalog().version(), settings.binding_version());
-    if (seen != schema_seen) {
+    if (seen != schema_seen_) {
         auto const* const here = current_schema(catalog());
         facts.schema = here ? here->name : std::string();
-        schema_seen = seen;
+        schema_seen_ = seen;
     }
     facts.client_encoding = settings.active().client_encoding.name;
-    return {memory, settings.active().formats, facts, random, clock, transaction_time, running.time, &cancelled, this};
+    return {memory, settings.active().formats, facts, random, clock, current.start_time, running.time, &cancelled_,
+            this};
 }
 
 void session_core::interrupt(mvcc::interrupt_reason why) {
     if (why == mvcc::interrupt_reason::shutdown) {
-        terminated = true;
+        terminated_ = true;
         if (options.on_terminate) options.on_terminate();
     } else if (cancel.is_raised()) return;
     cancel.raise(why);
-    cancelled = true;
+    cancelled_ = true;
 }
 
 void session_core::clear_interrupt() {
     cancel.clear();
-    cancelled = false;
-    if (terminated) interrupt(mvcc::interrupt_reason::shutdown);
+    cancelled_ = false;
+    if (terminated_) interrupt(mvcc::interrupt_reason::shutdown);
 }
 
 std::optional<statement_timer::alarm> session_core::limit_time() {

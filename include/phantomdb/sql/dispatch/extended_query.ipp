@@ -60,7 +60,7 @@ std::shared_ptr<prepared_statement const> session::prepare(std::string_view sent
         std::string escaped;
         std::string_view text = bare;
         if (has_escapes) text = escaped = with_escaped_strings(text);
-        bool const caches = core.settings.active().caches_statements && core.block != block_state::failed &&
+        bool const caches = core.settings.active().caches_statements && core.current.block != block_state::failed &&
                             text.size() <= statement_cache::longest_text;
         auto const cached = [&]() -> auto& {
             std::string key =
@@ -160,7 +160,8 @@ namespace {
 /// and newer snapshots too, but with several Raft groups it lasts for one snapshot.
 std::optional<storage::database_snapshot> snapshot_for_read_ahead(session_core const& session) {
     if (session.shared.shard->router() == nullptr) return session.shared.shard->newest();
-    if (!session.transaction() || session.level == mvcc::isolation::read_committed || !session.statement_ran)
+    if (!session.transaction() || session.modes.level == mvcc::isolation::read_committed ||
+        !session.current.statement_ran)
         return std::nullopt;
     return session.transaction()->snapshot();
 }
@@ -214,7 +215,7 @@ std::shared_ptr<portal> session::bind(std::shared_ptr<prepared_statement const> 
         made->statement = std::move(statement);
         made->parameters = std::move(parameters);
         made->scrollable = false;
-        made->depth = core.savepoints.size();
+        made->depth = core.current.savepoints.size();
         if (!made->statement->parsed) return made;
         if (is_query(made->statement->node())) {
             look_at_catalog(core);
@@ -332,7 +333,7 @@ session::outcome session::execute(portal& bound, std::size_t max_rows, result_si
         }
         core.watch.begin_message(text_of(bound));
         if (!bound.has_begun && is_logged(core, prepared)) core.options.on_logged_statement(text_of(bound));
-        if (core.block == block_state::idle) core.begin(block_state::implicit);
+        if (core.current.block == block_state::idle) core.begin(block_state::implicit);
         if (!bound.has_begun) begin_other_portals(core, bound, sink);
         auto const most = max_rows == 0 ? INT64_MAX : static_cast<std::int64_t>(max_rows);
         std::int64_t count = 0;
@@ -357,7 +358,7 @@ void session::sync(result_sink& sink) {
     session_core& core = *state_;
     idle_afterwards const idle{core};
     core.running.is_before_commit = false;  // An empty statement has left it set.
-    if (core.block == block_state::implicit) {
+    if (core.current.block == block_state::implicit) {
         guarded(core, &sink, [&] { return core.commit(); });
     }
 }

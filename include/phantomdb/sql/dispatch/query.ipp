@@ -178,7 +178,7 @@ bool reads_rows(compiled_query const& query) {
         return nullptr;  // The ordinary way reports it.
     }
     if (!query || !query->bound.read_only || writes_by_functions(*query)) return nullptr;
-    if (session.level == mvcc::isolation::read_committed && !reads_group(*query)) return query;
+    if (session.modes.level == mvcc::isolation::read_committed && !reads_group(*query)) return query;
     if (take_stale_snapshot(session, *query)) return compile(session, prepared);
     query = may_be_short && session.settings.active().reads_locally ? compile(session, prepared) : nullptr;
     if (!query || choose_short_path(session, *query) != short_path::one_group) return nullptr;
@@ -194,7 +194,7 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
     if (allows_stale_groups(session)) {
         if (auto query = compile_for_stale_read(session, prepared, how, may_be_short)) return query;
     }
-    if (!session.serves && session.settings.active().reads_locally) return compile(session, prepared);
+    if (!session.routing().serves && session.settings.active().reads_locally) return compile(session, prepared);
     // One row of a COPY, which has asked the group when it began.
     if (session.transaction()->locks_by_calls() && session.transaction()->has_collector())
         return compile(session, prepared);
@@ -206,8 +206,8 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
         query = compile(session, prepared);
     }
     // Higher levels keep the snapshot of their first statement, whatever that reads: the group is asked for it, and never again.
-    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
-    if (!query || (keeps_snapshot && session.statement_ran)) return query;
+    bool const keeps_snapshot = session.modes.level != mvcc::isolation::read_committed;
+    if (!query || (keeps_snapshot && session.current.statement_ran)) return query;
     if (short_path const path = may_be_short ? choose_short_path(session, *query) : short_path::ordinary;
         path != short_path::ordinary) {
         how = path == short_path::attempt ? assurance::by_attempt : assurance::by_one_group;
@@ -221,7 +221,8 @@ std::shared_ptr<compiled_query const> compile_for_group(session_core& session, p
         return session.catalog().version() == version ? query : compile(session, prepared);
     }
     std::uint64_t const epoch = session.transaction()->epoch();  // one that begins later is newer than the snapshot
-    bool const writes_remotely = session.serves && writes && session.transaction()->choose_leader() != nullptr;
+    bool const writes_remotely =
+        session.routing().serves && writes && session.transaction()->choose_leader() != nullptr;
     if (!keeps_snapshot && !writes_remotely && !reads_group(*query)) return query;
     if (!keeps_snapshot && epoch != 0 && epoch == session.transaction()->epoch() &&
         (!query->bound.read_only || session.transaction()->has_writes())) {
@@ -245,7 +246,7 @@ bool has_read_everything(session_core& session, storage::lsn_type snapshot) {
 
 /// Takes a new snapshot under READ COMMITTED, for a statement that has just got a table lock. Returns true if the catalog has changed.
 bool renew_snapshot(session_core& session) {
-    if (session.level != mvcc::isolation::read_committed || session.routines.fixed_view != nullptr) return false;
+    if (session.modes.level != mvcc::isolation::read_committed || session.routines.fixed_view != nullptr) return false;
     std::uint64_t const version = session.catalog().version();
     auto const started = session.running.time;
     session.shared.shard->router() != nullptr ? session.see_group(true) : session.start_statement();
@@ -289,7 +290,7 @@ std::string run_query(session_core& session, prepared_statement const& prepared,
     assurance how = assurance::given;
     ++prepared.runs;
     auto query = compile_for_group(session, prepared, how, counters == nullptr);
-    session.statement_ran = true;
+    session.current.statement_ran = true;
     while (query && await_locked_tables(session, *query)) query = compile(session, prepared);
     return run_compiled(session, prepared, parameters, sink, counters, std::move(query), how);
 }
@@ -351,7 +352,7 @@ template <class Checks>
         auto mark = session.transaction()->savepoint();
         std::uint64_t const trigger_clock = session.routines.trigger_clock;
         std::size_t const notified = session.notifications.mark();
-        open_large_objects const descriptors = session.large_objects;
+        open_large_objects const descriptors = session.current.large_objects;
         std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
         keeping_sink kept(query->bound.columns, session.facts.spill);
@@ -373,7 +374,7 @@ template <class Checks>
                 throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
             session.routines.undo_triggers(trigger_clock);
             session.notifications.rollback_to(notified);
-            session.large_objects = descriptors;
+            session.current.large_objects = descriptors;
             session.transaction()->rollback_to(mark);
             session.transaction()->release(mark);
             checks.restart(*query);
@@ -479,7 +480,7 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
     if (how >= assurance::by_one_group) [[unlikely]]
         return run_on_short_path(session, prepared, parameters, sink, std::move(query), how);
     auto const is_own = [&](schema::object_id table) { return temporary_writes::are_allowed(session, table); };
-    if (session.read_only && !query->bound.read_only &&
+    if (session.modes.read_only && !query->bound.read_only &&
         !(std::ranges::all_of(query->changed_tables, is_own) && std::ranges::all_of(query->locked_tables, is_own))) {
         throw session.refuse_writing(
             "cannot execute " +
@@ -532,15 +533,15 @@ void session_core::query(std::string const& text, row_visitor const& row) {
     query(own, {}, row);
 }
 
-void session_core::query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
-                                  bool is_definition) {
+void session_context::query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to,
+                                     bool is_definition) {
     prepared_statement own;
     own.reads_all_rows = true;
     own.is_definition = is_definition;
     own.script = parse(text);
     own.parsed = own.script.statements().front();
     own.assigned_to = std::move(assigned_to);
-    query(own, {}, row);
+    core_.query(own, {}, row);
 }
 
 void session_core::query(prepared_statement const& own, std::span<nullable_datum const> parameters,

@@ -77,7 +77,7 @@ void session::run(std::string_view script, result_sink& sink) {
         } const at_the_end{core};
         for (std::size_t i = 0; i < statements.size(); ++i) {
             bool last = i + 1 == statements.size();
-            if (core.block == block_state::idle) core.begin(block_state::implicit);
+            if (core.current.block == block_state::idle) core.begin(block_state::implicit);
             core.forget_timeout();
             core.running.is_before_commit = last;
             std::string tag;
@@ -85,10 +85,10 @@ void session::run(std::string_view script, result_sink& sink) {
                 tag = run_statement(core, *statements[i], {}, sink);
                 return monitor::rows_in_tag(tag);
             });
-            if (last && core.block == block_state::implicit) core.commit();
+            if (last && core.current.block == block_state::implicit) core.commit();
             sink.complete(tag);
         }
-        if (core.block == block_state::implicit) core.commit();
+        if (core.current.block == block_state::implicit) core.commit();
     });
 }
 
@@ -132,7 +132,7 @@ namespace {
 template <class Work>
 auto compute_attached(session_core& core, Work work) {
     core.running.time = core.clock();
-    core.settings.active().formats.now = core.transaction_time;
+    core.settings.active().formats.now = core.current.start_time;
     return guarded(core, nullptr, work);
 }
 
@@ -164,22 +164,22 @@ void session::fail() { state_->fail(); }
 bool session::is_listening() const { return !state_->notifications.channels().empty(); }
 
 notification_list session::take_notifications() {
-    return state_->block == block_state::idle ? state_->notifications.take() : notification_list();
+    return state_->current.block == block_state::idle ? state_->notifications.take() : notification_list();
 }
 
 void session::on_notification(std::function<void()> wake) { state_->notifications.on_arrival(std::move(wake)); }
 
-bool session::writes_anywhere() const { return state_->outlives_leadership; }
+bool session::writes_anywhere() const { return state_->routing().outlives_leadership; }
 
 transaction_status session::status() const {
-    switch (state_->block) {
+    switch (state_->current.block) {
         case block_state::block: return transaction_status::active;
         case block_state::failed: return transaction_status::failed;
         default: return transaction_status::idle;
     }
 }
 
-void session::set_server_address(std::string address) { state_->server_address = std::move(address); }
+void session::set_server_address(std::string address) { state_->set_server_address(std::move(address)); }
 
 void session::cancel() { state_->interrupt(mvcc::interrupt_reason::user_request); }
 void session::terminate() { state_->interrupt(mvcc::interrupt_reason::shutdown); }
@@ -189,7 +189,7 @@ std::string session::setting(std::string_view name) const { return state_->setti
 service_settings session::service() const {
     auto const& now = state_->settings.active();
     std::int64_t const idle =
-        state_->block == block_state::idle ? now.idle_session_timeout_ms : now.idle_in_transaction_timeout_ms;
+        state_->current.block == block_state::idle ? now.idle_session_timeout_ms : now.idle_in_transaction_timeout_ms;
     return {std::chrono::milliseconds(idle), std::chrono::milliseconds(now.log_min_duration_ms)};
 }
 
@@ -203,7 +203,7 @@ std::string_view session::text_of(portal const& bound) const {
 
 monitor::log_subject session::log_subject() const {
     session_core const& core = *state_;
-    return {core.number,
+    return {core.number(),
             core.options.user,
             core.options.database,
             core.settings.raw("application_name"),
@@ -222,7 +222,7 @@ std::vector<std::pair<std::string, std::string>> session::reported_settings() co
 
 format_settings const& session::formats() const { return state_->settings.active().formats; }
 text_encoding const* session::client_encoding() const { return state_->settings.active().client_encoding.conversion; }
-std::int32_t session::id() const { return state_->number; }
+std::int32_t session::id() const { return state_->number(); }
 
 std::vector<std::string> session::complete(std::string_view text) {
     static constexpr std::string_view keywords[] = {

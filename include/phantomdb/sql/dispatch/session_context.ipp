@@ -30,9 +30,9 @@ error session_context::stopped_leading() {
 }
 
 error session_context::refuse_writing(std::string message) const {
-    if (follows && has_led) return stopped_leading();
+    if (routing_.follows && routing_.has_led) return stopped_leading();
     error made(errc::read_only_sql_transaction, std::move(message));
-    if (follows) made.hint = shared.replica->not_the_leader().hint;
+    if (routing_.follows) made.hint = shared.replica->not_the_leader().hint;
     return made;
 }
 
@@ -41,7 +41,7 @@ exec::sql_transaction session_context::begin_apart(mvcc::transaction_options how
     bool const writes_here =
         transaction() && transaction()->is_active() && !transaction()->is_remote() && transaction()->root_locks() > 0;
     if (writes_here) transaction()->require_own_epoch();
-    how.may_be_remote = serves && !writes_here;
+    how.may_be_remote = routing_.serves && !writes_here;
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     return shared.shard->begin(how);
 }
@@ -50,7 +50,7 @@ exec::sql_transaction session_context::begin_apart(mvcc::transaction_options how
 
 schema::catalog_edit& session_context::edit() {
     if (context_->edit) return *context_->edit;
-    if (read_only) throw refuse_writing("cannot change the schema in a read-only transaction");
+    if (modes.read_only) throw refuse_writing("cannot change the schema in a read-only transaction");
     if (shared.replica) ddl::require_upgraded_nodes(*shared.replica);
     return context_->edit.emplace(*context_->catalog);
 }
@@ -100,7 +100,7 @@ exec::writer_surroundings session_context::writing(exec::sql_transaction& in) {
         settings.active().formats,
         &context_->exclusive,
         [this](schema::table_descriptor const& table, std::size_t column) { return core_.default_of(table, column); },
-        &core_.running.usage,
+        &running.usage,
         [this](schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
                arena& memory) { core_.apply_rules(layout, values, nulls, memory); }};
     around.as_replica = settings.active().as_replica;
@@ -121,7 +121,7 @@ exec::writer_surroundings session_context::writing(exec::sql_transaction& in) {
         if (!context_->has_outdated_catalog()) return;
         auto const known = committed_catalog().table(table.id);
         if (!known || shared.catalog.current()->table(table.id) == known) return;
-        if (level == mvcc::isolation::read_committed) throw mvcc::statement_restart();
+        if (modes.level == mvcc::isolation::read_committed) throw mvcc::statement_restart();
         catch_up_with_definitions({known});
     };
     return around;
@@ -134,7 +134,7 @@ std::shared_ptr<exec::partition_tree const> session_context::partitions_of(schem
 bool session_context::catch_up_with_definitions(
     std::vector<std::shared_ptr<schema::table_descriptor const>> const& used) {
     if (!context_->has_outdated_catalog()) return false;
-    if (level == mvcc::isolation::read_committed) {
+    if (modes.level == mvcc::isolation::read_committed) {
         core_.start_statement();
         return true;
     }
@@ -152,9 +152,9 @@ void session_context::note(severity how, sqlstate code, std::string message, std
 
 void session_context::note(notice said) {
     static constexpr int levels[] = {1, 2, 6, 3, 4};  // by `severity`; info always passes
-    if (!sink || levels[static_cast<int>(said.level)] < settings.active().client_min_level) return;
-    if (kept_notices != nullptr) kept_notices->push_back(std::move(said));
-    else sink->on_notice(said);
+    if (!output.sink || levels[static_cast<int>(said.level)] < settings.active().client_min_level) return;
+    if (output.kept_notices != nullptr) output.kept_notices->push_back(std::move(said));
+    else output.sink->on_notice(said);
 }
 
 }  // namespace phantomdb::sql

@@ -175,8 +175,8 @@ bool may_cascade(schema::catalog const& catalog, compiled_query const& query) {
 
 /// Returns whether nothing else will be written before the transaction commits.
 bool commits_at_once(session_core const& session) {
-    return session.running.is_before_commit && session.block == block_state::implicit &&
-           session.transaction_mark.empty() && session.origin.id == 0 && session.notifications.mark() == 0 &&
+    return session.running.is_before_commit && session.current.block == block_state::implicit &&
+           session.current.outcome_id.empty() && session.claims.origin.id == 0 && session.notifications.mark() == 0 &&
            session.temporary.schema_id() == 0;
 }
 
@@ -196,12 +196,14 @@ short_path limit_short_path(compiled_query const& query, short_path most) {
 short_path choose_short_path(session_core const& session, compiled_query const& query) {
     constexpr std::uint64_t first_runs = 3;
     bool const has_groups = session.shared.shard->router() != nullptr;
-    if (!has_groups && (!session.serves || session.shared.replica->takes_writes())) return short_path::ordinary;
+    if (!has_groups && (!session.routing().serves || session.shared.replica->takes_writes()))
+        return short_path::ordinary;
     short_path const best = limit_short_path(query, short_path::attempt);
-    if (best == short_path::ordinary || session.level != mvcc::isolation::read_committed || session.is_attached() ||
-        session.is_debugged || session.routines.innermost != nullptr || session.routines.fixed_view != nullptr ||
-        session.context().defined || session.shared.barriers.may_exist() || session.transaction()->has_collector() ||
-        (!query.bound.read_only && (session.read_only || may_cascade(session.catalog(), query))))
+    if (best == short_path::ordinary || session.modes.level != mvcc::isolation::read_committed ||
+        session.is_attached() || session.debugging.is_debugged || session.routines.innermost != nullptr ||
+        session.routines.fixed_view != nullptr || session.context().defined || session.shared.barriers.may_exist() ||
+        session.transaction()->has_collector() ||
+        (!query.bound.read_only && (session.modes.read_only || may_cascade(session.catalog(), query))))
         return short_path::ordinary;
     // A node often lacks DDL that another has just committed. The second run would then leave a gap in a sequence.
     if (query.uses <= first_runs &&
@@ -216,7 +218,7 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
     }
 
     bool const is_alone =
-        !session.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
+        !session.current.statement_ran && session.transaction()->locks() == 0 && !session.transaction()->has_writes();
     bool attempts = best == short_path::attempt && is_alone && commits_at_once(session) &&
                     (has_groups || session.shared.replica->leader_takes_group_calls());
     if (attempts && !has_groups) {
@@ -298,7 +300,7 @@ bool group_write::lock_tables(compiled_query const& query) {
     if (groups() != nullptr) groups()->defer_table_locks(false);
 
     if (path_ == short_path::attempt) return false;
-    if (transaction.locks() != held && session_.level == mvcc::isolation::read_committed &&
+    if (transaction.locks() != held && session_.modes.level == mvcc::isolation::read_committed &&
         session_.routines.fixed_view == nullptr) {
         // The snapshot must not be older than a lock, or it would miss what the lock's previous holder has written.
         std::uint64_t const version = session_.catalog().version();

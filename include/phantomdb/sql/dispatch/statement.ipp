@@ -28,7 +28,7 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
     if (runs_query) return run_query(session, prepared, parameters, sink);
     std::string tag =
         session.audit.utility(prepared, [&] { return run_entry(*entry, {session, prepared, parameters, &sink}); });
-    session.statement_ran |= entry->takes_snapshot;
+    session.current.statement_ran |= entry->takes_snapshot;
     session.finish_edit();
     return tag;
 }

@@ -247,7 +247,7 @@ std::string run_entry(statement_entry const& entry, statement_call const& call) 
     session_core& session = call.session;
     if (entry.access == data_access::reads && allows_stale_groups(session)) see_stale_catalog(session);
     else if (entry.access != data_access::local)
-        session.see_group(session.serves && !session.read_only && entry.access != data_access::reads);
+        session.see_group(session.routing().serves && !session.modes.read_only && entry.access != data_access::reads);
     if (entry.access != data_access::ddl) return entry.handler(call);
     return run_schema_change(session, call.prepared.node(), [&] { return entry.handler(call); });
 }
@@ -258,10 +258,10 @@ std::string run_utility(session_core& session, prepared_statement const& prepare
 }
 
 std::string run_schema_change(session_context& session, ast statement, function_ref<std::string()> change) {
-    bool const is_element = session.kept_notices != nullptr;  // of CREATE SCHEMA
+    bool const is_element = session.output.kept_notices != nullptr;  // of CREATE SCHEMA
     auto tag = ddl::until_settled(session, [&] {
         auto const before = session.context().catalog;
-        session.statement_ran = true;
+        session.current.statement_ran = true;
         ddl::check_materialized_targets(session, statement);
         std::string result = change();
         if (!is_element) ddl::preserve_stored_meanings(session, before, statement);

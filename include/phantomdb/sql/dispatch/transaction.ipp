@@ -19,7 +19,7 @@
 namespace phantomdb::sql {
 
 void session_core::refuse_failed() const {
-    if (block != block_state::failed) return;
+    if (current.block != block_state::failed) return;
     throw error(errc::in_failed_sql_transaction,
                 "current transaction is aborted, commands ignored until end of transaction block");
 }
@@ -51,26 +51,26 @@ bool leaves_commit_in_doubt(error const& failure) {
 }  // namespace
 
 void session_core::begin(block_state as) {
-    block = as;
-    statement_ran = false;
-    transaction_time = clock();
-    watch.show_transaction(transaction_time, 0);
-    if (configured->version != shared.configuration.version()) {
-        configured = shared.configuration.now();
-        settings.configure(configured->values);
+    current.block = as;
+    current.statement_ran = false;
+    current.start_time = clock();
+    watch.show_transaction(current.start_time, 0);
+    if (configured_->version != shared.configuration.version()) {
+        configured_ = shared.configuration.now();
+        settings.configure(configured_->values);
     }
-    level_name = known_level(settings.active().default_isolation);
-    level = level_of(level_name);
-    deferrable = settings.active().default_deferrable;
-    read_only = settings.active().default_read_only;
+    modes.level_name = known_level(settings.active().default_isolation);
+    modes.level = level_of(modes.level_name);
+    modes.deferrable = settings.active().default_deferrable;
+    modes.read_only = settings.active().default_read_only;
     look_at_group();
-    read_only = read_only || follows;
+    modes.read_only = modes.read_only || routing_.follows;
 }
 
 void session_core::see_group(bool to_write) {
     if (!shared.replica || (settings.active().reads_locally && !to_write)) return;
-    bool const is_read_committed = level == mvcc::isolation::read_committed;
-    if (!is_read_committed && (statement_ran || transaction()->has_writes())) return await_group(to_write);
+    bool const is_read_committed = modes.level == mvcc::isolation::read_committed;
+    if (!is_read_committed && (current.statement_ran || transaction()->has_writes())) return await_group(to_write);
     if (shared.shard->router() == nullptr) await_group(to_write);
     // With several Raft groups the snapshot needs a time, and it is taken again if DDL has come before that time.
     constexpr int most_snapshots = 100;
@@ -79,15 +79,16 @@ void session_core::see_group(bool to_write) {
         cluster::group_snapshot const* const snapshot = cluster::group_snapshot::of(transaction()->snapshot());
         if (snapshot == nullptr) return;
         monitor::session_watch::waiting const shown(watch, monitor::wait_kind::cluster);
-        staleness = {};
+        routing_.staleness = {};
         if (snapshot->fix_time() || snapshots == most_snapshots) return;
     }
 }
 
 void session_core::take_first_snapshot() {
-    if (statement_ran || transaction()->has_writes()) return;  // the snapshot is that of the first statement
-    adopt(shared.catalog.pair_with_snapshot(context_->catalog, [&] { transaction()->take_first_snapshot(level); }));
-    for (savepoint& one : savepoints) one.catalog = context_->catalog;
+    if (current.statement_ran || transaction()->has_writes()) return;  // the snapshot is that of the first statement
+    adopt(
+        shared.catalog.pair_with_snapshot(context_->catalog, [&] { transaction()->take_first_snapshot(modes.level); }));
+    for (savepoint& one : current.savepoints) one.catalog = context_->catalog;
 }
 
 void session_core::adopt(std::shared_ptr<schema::catalog const> newer) {
@@ -101,22 +102,23 @@ void session_core::adopt(std::shared_ptr<schema::catalog const> newer) {
 void session_core::look_at_group() {
     if (!shared.replica) return;
     bool const leads = shared.replica->takes_writes();
-    bool const wants_to = settings.active().writes_anywhere || (leads && outlives_leadership) ||
+    bool const wants_to = settings.active().writes_anywhere || (leads && routing_.outlives_leadership) ||
                           (is_attached() && typed_writes_anywhere(shared.engine));
     // Workers run on the node that leads, and the debugger looks for waits in this node's lock table.
-    serves = wants_to && !options.is_worker && !is_debugged && (leads || shared.replica->leader_takes_calls());
-    follows = !leads && !serves;
-    has_led |= leads && !wants_to;
+    routing_.serves =
+        wants_to && !options.is_worker && !debugging.is_debugged && (leads || shared.replica->leader_takes_calls());
+    routing_.follows = !leads && !routing_.serves;
+    routing_.has_led |= leads && !wants_to;
     // Nothing watches a lock that was taken before the server became a node.
-    if (outlives_leadership && advisory.has_lock_outside(shared.shard->epoch())) {
+    if (routing_.outlives_leadership && advisory.has_lock_outside(shared.shard->epoch())) {
         advisory_loss.link_lost();
         cancel.check();
     }
     // Clients that look for the leader must find it, unless the user has chosen `serve`.
-    serves_by_default =
-        !leads && serves && settings.describe("phantomdb.on_follower").source == setting_source::built_in;
-    bool const is_standby = follows || serves_by_default;
-    if (std::exchange(shows_standby, is_standby) != is_standby)
+    routing_.serves_by_default =
+        !leads && routing_.serves && settings.describe("phantomdb.on_follower").source == setting_source::built_in;
+    bool const is_standby = routing_.follows || routing_.serves_by_default;
+    if (std::exchange(routing_.shows_standby, is_standby) != is_standby)
         settings.set_internal("in_hot_standby", is_standby ? "on" : "off");
 }
 
@@ -126,47 +128,46 @@ void session_core::await_group(bool to_write) const {
     auto const age =
         shared.replica->wait_for_reads(std::chrono::milliseconds(settings.active().cluster_timeout_ms),
                                        std::chrono::milliseconds(to_write ? 0 : settings.active().max_staleness_ms));
-    if (level == mvcc::isolation::read_committed || !statement_ran) staleness = age;
+    if (modes.level == mvcc::isolation::read_committed || !current.statement_ran) routing_.staleness = age;
 }
 
 void session_core::ensure_transaction() {
     if (transaction()) return;
     mvcc::transaction_options how;
-    how.level = level;
-    how.read_only = read_only;
+    how.level = modes.level;
+    how.read_only = modes.read_only;
     how.synchronous = settings.active().synchronous_commit;
     how.lock_timeout = std::chrono::milliseconds(settings.active().lock_timeout_ms);
     how.cancel = &cancel;
     how.spill = facts.spill;
-    how.may_be_remote = serves;
+    how.may_be_remote = routing_.serves;
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     auto const begin = [&] { transaction().emplace(shared.shard->begin(how)); };
     context_->ensure_checks();
     // Copies of the pointer are counted in memory that all processors share.
     if (!shared.catalog.is_still(context_->catalog->version(), begin))
         adopt(shared.catalog.pair_with_snapshot(context_->catalog, begin));
-    watch.show_transaction(transaction_time, transaction()->id());
+    watch.show_transaction(current.start_time, transaction()->id());
 }
 
 std::int64_t session_core::show_transaction_id() {
     std::int64_t const id = shared.engine.shown_id_of(*transaction());
     // A typed transaction can end without its session.
-    if (shown_transaction == 0 && !is_attached() && !shared.replica) shared.engine.shown_ids.track(transaction()->id());
-    shown_transaction = transaction()->id();
+    if (current.shown_id == 0 && !is_attached() && !shared.replica) shared.engine.shown_ids.track(transaction()->id());
+    current.shown_id = transaction()->id();
     return id;
 }
 
 void session_core::start_statement(bool reads) {
     if (routines.innermost == nullptr) {
         running.time = clock();
-        if (block == block_state::implicit && !statement_ran) transaction_time = running.time;
+        if (current.block == block_state::implicit && !current.statement_ran) current.start_time = running.time;
     }
-    settings.active().formats.now = transaction_time;
-    if (auto const& now = settings.active(); spill)
-        spill->configure(now.work_memory_kb, now.operator_memory_kb, now.temp_file_limit_kb, now.logged_temp_file_kb);
+    settings.active().formats.now = current.start_time;
+    apply_spill_settings();
     if (!transaction()) return ensure_transaction();
     if (!is_attached()) transaction()->set_lock_timeout(std::chrono::milliseconds(settings.active().lock_timeout_ms));
-    if (level != mvcc::isolation::read_committed) {
+    if (modes.level != mvcc::isolation::read_committed) {
         if (reads) take_first_snapshot();
         return;
     }
@@ -209,7 +210,7 @@ void session_core::write_last_records() {
     if (context_->defined) transaction()->set_read_only(false);
     context_->write_sequences();
     record_outcome(*this);
-    if (origin.id != 0) replication::record_origin_progress(*this);
+    if (claims.origin.id != 0) replication::record_origin_progress(*this);
 }
 
 void session_core::fail_to_end(error const& wrong) {
@@ -218,12 +219,12 @@ void session_core::fail_to_end(error const& wrong) {
     if (has_tried && leaves_commit_in_doubt(wrong)) report_state(transaction_state::in_doubt);
     rollback();
     // Leadership moved after BEGIN had looked.
-    if (has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();
+    if (routing_.has_led && wrong.code == errc::read_only_sql_transaction) throw stopped_leading();
     throw;
 }
 
 bool session_core::commit() {
-    if (block == block_state::failed) {
+    if (current.block == block_state::failed) {
         rollback();
         return false;
     }
@@ -238,7 +239,7 @@ bool session_core::commit() {
             staged = transaction()->stage();
             notifications.before_commit();
             bool const tells_numbers =
-                took_number && !transaction()->has_writes() && settings.active().synchronous_commit;
+                current.took_number && !transaction()->has_writes() && settings.active().synchronous_commit;
             watch.begin_commit();
             context_->commit();
             report_state(transaction_state::committed);
@@ -257,10 +258,10 @@ bool session_core::commit() {
     context_->publish_sequences();
     settings.commit();
     shared.usage.committed(database);
-    for (auto& [table, here] : changed) {
+    for (auto& [table, here] : current.changed) {
         if (here.truncated) here.buried = shared.shard->view().base().buried(table).value_or(0);
     }
-    if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
+    if (!current.changed.empty()) shared.usage.changed(current.changed, shared.shard->checkpoints());
     std::erase_if(client.portals, [](auto const& named) { return !named.second->hold; });
     notifications.after_commit();
     end_transaction();
@@ -274,54 +275,55 @@ void session_core::rollback() {
     settings.rollback();
     notifications.rollback();
     audit.rollback_to(0);
-    if (block != block_state::idle) shared.usage.rolled_back(database);
+    if (current.block != block_state::idle) shared.usage.rolled_back(database);
     std::erase_if(client.portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
     end_transaction();
 }
 
 void session_core::end_transaction() {
     if (!is_attached()) transaction().reset();  // A typed transaction keeps its object.
-    if (!large_objects.empty()) large_objects.clear();
+    if (!current.large_objects.empty()) current.large_objects.clear();
     watch.show_transaction(0, 0);
     context_->finish();
-    transaction_mark.clear();
-    shown_transaction = 0;
-    exported.clear();
+    current.outcome_id.clear();
+    current.shown_id = 0;
+    current.exported.clear();
     routines.end_transaction();
-    took_number = false;
-    changed.clear();
-    savepoints.clear();
-    statement_ran = running.is_before_commit = false;
-    block = block_state::idle;
+    current.took_number = false;
+    current.changed.clear();
+    current.savepoints.clear();
+    current.statement_ran = running.is_before_commit = false;
+    current.block = block_state::idle;
     for (auto& [name, one] : client.portals) one->committed = true;
     temporary.after_transaction();
-    if (!unfinished.empty()) forget_indexes();
+    if (!current.unfinished.empty()) forget_indexes();
 }
 
 /// Those that did not come to be: of the others the record is gone.
 void session_core::forget_indexes() {
     try {
-        erase_unfinished(begin_apart(), &unfinished);
+        erase_unfinished(begin_apart(), &current.unfinished);
     } catch (error const&) {  // the records stay, and others heed them
     }
-    unfinished.clear();
+    current.unfinished.clear();
 }
 
 void session_core::attach(transaction_context& typed) {
     context_ = &typed;
-    if (block == block_state::idle) begin(block_state::block);
+    if (current.block == block_state::idle) begin(block_state::block);
     if (own_context_.transaction) {  // The program has used the session directly since it was last attached.
         own_context_.rollback();
         own_context_.transaction.reset();
         own_context_.finish();
     }
     typed.ensure_checks();
-    level = transaction()->level();
-    level_name = level == mvcc::isolation::serializable      ? "serializable"
-                 : level == mvcc::isolation::repeatable_read ? "repeatable read"
-                                                             : "read committed";
-    if (!typed_writes_anywhere(shared.engine) && std::exchange(serves, false)) follows = transaction()->epoch() == 0;
-    read_only = read_only || follows || transaction()->is_read_only();
+    modes.level = transaction()->level();
+    modes.level_name = modes.level == mvcc::isolation::serializable      ? "serializable"
+                       : modes.level == mvcc::isolation::repeatable_read ? "repeatable read"
+                                                                         : "read committed";
+    if (!typed_writes_anywhere(shared.engine) && std::exchange(routing_.serves, false))
+        routing_.follows = transaction()->epoch() == 0;
+    modes.read_only = modes.read_only || routing_.follows || transaction()->is_read_only();
     for (auto const& [sequence, taken] : typed.numbers.by_sequence) numbers_taken.by_sequence[sequence] = taken;
     if (typed.numbers.last != 0) numbers_taken.last = typed.numbers.last;
     if (!context_->catalog->schema(schema::pg_catalog_id)) {  // the transaction is older than all sessions
@@ -329,9 +331,9 @@ void session_core::attach(transaction_context& typed) {
         add_system_tables(with_system);
         context_->catalog = std::move(with_system).finish(context_->catalog->version());
     }
-    statement_ran = true;  // the program may have read: the snapshot stays, and what was read from it counts
+    current.statement_ran = true;  // the program may have read: the snapshot stays, and what was read from it counts
     transaction()->set_cancel(&cancel);
-    watch.show_transaction(transaction_time, transaction()->id());
+    watch.show_transaction(current.start_time, transaction()->id());
 }
 
 void session_core::detach() noexcept {
@@ -343,101 +345,102 @@ void session_core::detach() noexcept {
 }
 
 void session_core::fail() {
-    if (std::exchange(has_temporary_slots, false)) shared.replication_slots.release_temporary(number);
-    if (savepoints.empty() && !is_attached()) exported.clear();
+    if (std::exchange(claims.has_temporary_slots, false)) shared.replication_slots.release_temporary(number_);
+    if (current.savepoints.empty() && !is_attached()) current.exported.clear();
     context_->edit.reset();
     if (is_attached()) return;  // the statement has undone itself, and the program decides what comes next
-    if (block == block_state::block) {
-        block = block_state::failed;
-        if (savepoints.empty()) report_state(transaction_state::aborted);
+    if (current.block == block_state::block) {
+        current.block = block_state::failed;
+        if (current.savepoints.empty()) report_state(transaction_state::aborted);
         // Nothing but a rollback can follow, at least to that savepoint.
         if (!transaction() || !transaction()->is_active()) return;
-        if (savepoints.empty()) transaction()->set_late(nullptr);  // reservations end before their locks
-        else if (transaction()->late()) transaction()->rollback_to(savepoints.back().mark);
-        context_->undo_sequences(savepoints.empty() ? 0 : savepoints.back().sequences_mark);
-        transaction()->release_locks_since(savepoints.empty() ? 0 : savepoints.back().locks);
-    } else if (block == block_state::implicit) rollback();
+        if (current.savepoints.empty()) transaction()->set_late(nullptr);  // reservations end before their locks
+        else if (transaction()->late()) transaction()->rollback_to(current.savepoints.back().mark);
+        context_->undo_sequences(current.savepoints.empty() ? 0 : current.savepoints.back().sequences_mark);
+        transaction()->release_locks_since(current.savepoints.empty() ? 0 : current.savepoints.back().locks);
+    } else if (current.block == block_state::implicit) rollback();
 }
 
 savepoint session_core::now(std::string name) {
-    return {context_->make_savepoint(), std::move(name),        settings.mark(), changed, read_only, deferrable,
-            notifications.mark(),       routines.trigger_clock, audit.mark()};
+    return {context_->make_savepoint(), std::move(name),      settings.mark(),        current.changed, modes.read_only,
+            modes.deferrable,           notifications.mark(), routines.trigger_clock, audit.mark()};
 }
 
 void session_core::restore_modes(savepoint const& of) {
-    if (read_only != of.read_only) transaction()->set_read_only(of.read_only);  // else `temporary_writes` goes on
-    read_only = of.read_only;
-    deferrable = of.deferrable;
+    if (modes.read_only != of.read_only) transaction()->set_read_only(of.read_only);  // else `temporary_writes` goes on
+    modes.read_only = of.read_only;
+    modes.deferrable = of.deferrable;
 }
 
 void session_core::rollback_to(savepoint const& where) {
     undo_to(where);
     context_->release_locks_since(where);
-    if (!transaction_mark.empty()) lock_outcome(*transaction(), transaction_mark);
+    if (!current.outcome_id.empty()) lock_outcome(*transaction(), current.outcome_id);
 }
 
 void session_core::undo_to(savepoint const& where) {
     context_->undo_to(where);
     routines.undo_triggers(where.trigger_clock);
-    std::erase_if(large_objects, [&](auto const& entry) { return entry.second.opened_at > where.trigger_clock; });
+    std::erase_if(current.large_objects,
+                  [&](auto const& entry) { return entry.second.opened_at > where.trigger_clock; });
     settings.rollback_to(where.settings_mark);
     notifications.rollback_to(where.notifications_mark);
     audit.rollback_to(where.audit_mark);
-    changed = where.changed;
+    current.changed = where.changed;
     restore_modes(where);
 }
 
 namespace {
 
 savepoint* find_savepoint(session_core& session, std::string_view name) {
-    for (auto at = session.savepoints.rbegin(); at != session.savepoints.rend(); ++at) {
+    for (auto at = session.current.savepoints.rbegin(); at != session.current.savepoints.rend(); ++at) {
         if (at->name == name) return &*at;
     }
     throw error(errc::invalid_savepoint, "savepoint \"" + std::string(name) + "\" does not exist");
 }
 
 void set_isolation(session_core& session, std::string_view name) {
-    if (name == session.level_name) return;
-    if (session.statement_ran) {
+    if (name == session.modes.level_name) return;
+    if (session.current.statement_ran) {
         throw error(errc::active_sql_transaction, "SET TRANSACTION ISOLATION LEVEL must be called before any query");
     }
-    if (!session.savepoints.empty()) {
+    if (!session.current.savepoints.empty()) {
         throw error(errc::active_sql_transaction,
                     "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     }
-    session.level_name = name;
-    session.level = level_of(name);
+    session.modes.level_name = name;
+    session.modes.level = level_of(name);
     if (session.transaction()) session.take_first_snapshot();
 }
 
 void set_read_only(session_core& session, bool read_only) {
-    if (!read_only && session.read_only) {
-        if (!session.savepoints.empty() && session.savepoints.back().read_only) {
+    if (!read_only && session.modes.read_only) {
+        if (!session.current.savepoints.empty() && session.current.savepoints.back().read_only) {
             throw error(errc::active_sql_transaction,
                         "cannot set transaction read-write mode inside a read-only transaction");
         }
-        if (session.statement_ran) {
+        if (session.current.statement_ran) {
             throw error(errc::active_sql_transaction, "transaction read-write mode must be set before any query");
         }
-        if (session.follows) {
+        if (session.routing().follows) {
             throw error(errc::feature_not_supported,
                         "cannot set transaction read-write mode on a node that is not the leader")
                 .with_hint(session.shared.replica->not_the_leader().hint);
         }
     }
-    session.read_only = read_only;
+    session.modes.read_only = read_only;
     if (session.transaction()) session.transaction()->set_read_only(read_only);
 }
 
 void set_deferrable(session_core& session, bool deferrable) {
-    if (!session.savepoints.empty()) {
+    if (!session.current.savepoints.empty()) {
         throw error(errc::active_sql_transaction,
                     "SET TRANSACTION [NOT] DEFERRABLE cannot be called within a subtransaction");
     }
-    if (session.statement_ran) {
+    if (session.current.statement_ran) {
         throw error(errc::active_sql_transaction, "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
     }
-    session.deferrable = deferrable;
+    session.modes.deferrable = deferrable;
 }
 
 }  // namespace
@@ -466,13 +469,13 @@ bool set_transaction_mode(session_core& session, std::string_view name, std::str
 
 std::string shown_setting(session_context const& session, std::string_view name) {
     auto const* const definition = find_setting(name);
-    if (definition && definition->name == "transaction_isolation") return std::string(session.level_name);
+    if (definition && definition->name == "transaction_isolation") return std::string(session.modes.level_name);
     if (definition && definition->name == "transaction_read_only") {
         // Some drivers find the leader by a SHOW that is a transaction of its own.
-        bool const is_probe = session.block != block_state::block && !session.statement_ran;
-        return session.read_only || (session.serves_by_default && is_probe) ? "on" : "off";
+        bool const is_probe = session.current.block != block_state::block && !session.current.statement_ran;
+        return session.modes.read_only || (session.routing().serves_by_default && is_probe) ? "on" : "off";
     }
-    if (definition && definition->name == "transaction_deferrable") return session.deferrable ? "on" : "off";
+    if (definition && definition->name == "transaction_deferrable") return session.modes.deferrable ? "on" : "off";
     if (definition && is_restricted_setting(definition->name) && !reads_all_settings(session.catalog(), session.role)) {
         throw error(
             errc::insufficient_privilege,
@@ -487,14 +490,14 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
     auto no_block = [&](std::string_view what) {
         return error(errc::no_active_sql_transaction, std::string(what) + " can only be used in transaction blocks");
     };
-    bool in_block = session.block == block_state::block || session.block == block_state::failed;
+    bool in_block = session.current.block == block_state::block || session.current.block == block_state::failed;
 
     if (kind == "TRANS_STMT_BEGIN" || kind == "TRANS_STMT_START") {
         session.refuse_failed();
-        if (session.block == block_state::block) {
+        if (session.current.block == block_state::block) {
             session.note(severity::warning, errc::active_sql_transaction, "there is already a transaction in progress");
-        } else if (session.block == block_state::implicit) {
-            session.block = block_state::block;
+        } else if (session.current.block == block_state::implicit) {
+            session.current.block = block_state::block;
         } else {
             session.begin(block_state::block);
         }
@@ -517,14 +520,14 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         if (committing) committed = session.commit();
         else session.rollback();
         if (node.flag("chain")) {
-            auto const level = session.level;
-            auto const level_name = session.level_name;
-            bool const read_only = session.read_only, deferrable = session.deferrable;
+            auto const level = session.modes.level;
+            auto const level_name = session.modes.level_name;
+            bool const read_only = session.modes.read_only, deferrable = session.modes.deferrable;
             session.begin(block_state::block);
-            session.level = level;
-            session.level_name = level_name;
-            session.read_only = read_only;
-            session.deferrable = deferrable;
+            session.modes.level = level;
+            session.modes.level_name = level_name;
+            session.modes.read_only = read_only;
+            session.modes.deferrable = deferrable;
         }
         return committed ? "COMMIT" : "ROLLBACK";
     }
@@ -532,7 +535,7 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         session.refuse_failed();
         if (!in_block) throw no_block("SAVEPOINT");
         session.ensure_transaction();
-        session.savepoints.push_back(session.now(name));
+        session.current.savepoints.push_back(session.now(name));
         return "SAVEPOINT";
     }
     if (kind == "TRANS_STMT_RELEASE") {
@@ -541,18 +544,19 @@ std::string run_transaction_statement(session_core& session, ast node, std::stri
         auto* found = find_savepoint(session, name);
         session.transaction()->release(found->mark);
         session.restore_modes(*found);
-        session.savepoints.resize(static_cast<std::size_t>(found - session.savepoints.data()));
-        for (auto& [cursor, one] : session.client.portals) one->depth = std::min(one->depth, session.savepoints.size());
+        session.current.savepoints.resize(static_cast<std::size_t>(found - session.current.savepoints.data()));
+        for (auto& [cursor, one] : session.client.portals)
+            one->depth = std::min(one->depth, session.current.savepoints.size());
         return "RELEASE";
     }
     if (kind == "TRANS_STMT_ROLLBACK_TO") {
         if (!in_block) throw no_block("ROLLBACK TO SAVEPOINT");
         auto* found = find_savepoint(session, name);
         session.rollback_to(*found);
-        session.savepoints.resize(static_cast<std::size_t>(found - session.savepoints.data()) + 1);
+        session.current.savepoints.resize(static_cast<std::size_t>(found - session.current.savepoints.data()) + 1);
         std::erase_if(session.client.portals,
-                      [&](auto const& named) { return named.second->depth >= session.savepoints.size(); });
-        session.block = block_state::block;
+                      [&](auto const& named) { return named.second->depth >= session.current.savepoints.size(); });
+        session.current.block = block_state::block;
         return "ROLLBACK";
     }
     name = node.text("gid");

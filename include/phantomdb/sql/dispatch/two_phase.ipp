@@ -49,12 +49,12 @@ void require_detachable_work(session_core const& session) {
     if (std::ranges::any_of(session.client.portals, is_new_held_cursor)) throw refusal("created a cursor WITH HOLD");
     if (has_changed_temporary_objects(session)) throw refusal("operated on temporary objects");
     if (session.notifications.mark() != 0) throw refusal("executed LISTEN, UNLISTEN, or NOTIFY");
-    if (session.origin.id != 0) throw refusal("a replication origin");
+    if (session.claims.origin.id != 0) throw refusal("a replication origin");
     // nextval takes no lock, so others would count on, and the commit would set them back.
     auto const is_old = [&](schema::object_id id) { return session.committed_catalog().sequence(id) != nullptr; };
     if (std::ranges::any_of(session.context().new_sequences, is_old))
         throw refusal("restarted a sequence").with_hint("Restart it in a transaction of its own.");
-    if (!session.unfinished.empty())
+    if (!session.current.unfinished.empty())
         throw refusal("built a large index").with_hint("Create the index in a transaction of its own.");
 }
 
@@ -76,7 +76,8 @@ void session_core::prepare(std::string const& name) {
         ensure_transaction();
         complete_work();
         require_detachable_work(*this);
-        if (follows) throw refuse_writing("cannot execute PREPARE TRANSACTION on a node that is not the leader");
+        if (routing_.follows)
+            throw refuse_writing("cannot execute PREPARE TRANSACTION on a node that is not the leader");
         if (name.size() > longest_transaction_name)
             throw error(errc::invalid_parameter_value, "transaction identifier \"" + name + "\" is too long");
         auto const most = static_cast<std::size_t>(shared.configuration.number("max_prepared_transactions"));
@@ -103,17 +104,17 @@ void session_core::prepare(std::string const& name) {
     audit.held();
     context_->rollback();  // Only memory is affected: the DDL and the sequences return with COMMIT PREPARED.
     settings.commit();
-    if (!changed.empty()) shared.usage.changed(changed, shared.shard->checkpoints());
+    if (!current.changed.empty()) shared.usage.changed(current.changed, shared.shard->checkpoints());
     std::erase_if(client.portals, [](auto const& named) { return !named.second->hold; });
     end_transaction();
 }
 
 std::string run_prepare_transaction(session_core& session, std::string const& name) {
-    if (session.block == block_state::failed) {
+    if (session.current.block == block_state::failed) {
         session.rollback();
         return "ROLLBACK";
     }
-    if (session.block != block_state::block) {
+    if (session.current.block != block_state::block) {
         session.note(severity::warning, errc::no_active_sql_transaction, "there is no transaction in progress");
         if (!session.running.in_script) return "ROLLBACK";
     }
@@ -125,10 +126,12 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
     std::string const tag = commits ? "COMMIT PREPARED" : "ROLLBACK PREPARED";
     session.refuse_failed();
     if (session.in_block()) throw error(errc::active_sql_transaction, tag + " cannot run inside a transaction block");
-    if (session.statement_ran) throw error(errc::active_sql_transaction, tag + " cannot be executed within a pipeline");
-    if (session.origin.id != 0)
+    if (session.current.statement_ran)
+        throw error(errc::active_sql_transaction, tag + " cannot be executed within a pipeline");
+    if (session.claims.origin.id != 0)
         throw error(errc::feature_not_supported, tag + " is not supported while a replication origin is set up");
-    if (session.follows) throw session.refuse_writing("cannot execute " + tag + " on a node that is not the leader");
+    if (session.routing().follows)
+        throw session.refuse_writing("cannot execute " + tag + " on a node that is not the leader");
     session.start_statement();
     session.transaction()->choose_leader();
     std::uint64_t const epoch = session.transaction()->epoch();
@@ -157,7 +160,7 @@ std::string run_finish_prepared(session_core& session, std::string const& name, 
         session.shared.replica->wait_for_reads(std::chrono::milliseconds(session.settings.active().cluster_timeout_ms));
         if (epoch != 0 && session.shared.shard->epoch() == epoch) throw;
         session.look_at_group();
-        if (session.serves) {
+        if (session.routing().serves) {
             throw error(errc::serialization_failure, "leadership of the cluster has moved during " + tag)
                 .with_hint("Send it again.");
         }

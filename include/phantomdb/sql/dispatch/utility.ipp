@@ -96,7 +96,7 @@ void change_setting(session_core& session, std::string_view name, std::string_vi
 std::string setting_value(ast set, std::string_view text) { return setting_list(set, set.text("name"), text); }
 
 std::string run_alter_system(session_core& session, ast node, std::string_view text) {
-    if (session.block == block_state::block) {
+    if (session.current.block == block_state::block) {
         throw error(errc::active_sql_transaction, "ALTER SYSTEM cannot run inside a transaction block");
     }
     ast said = node["setstmt"];
@@ -313,7 +313,7 @@ std::string run_discard(session_core& session, ast node) {
         return "DISCARD SEQUENCES";
     }
     if (target == "DISCARD_TEMP") return session.temporary.discard(), "DISCARD TEMP";
-    if (session.block == block_state::block) {
+    if (session.current.block == block_state::block) {
         throw error(errc::active_sql_transaction, "DISCARD ALL cannot run inside a transaction block");
     }
     session.client.portals.clear();
@@ -321,11 +321,11 @@ std::string run_discard(session_core& session, ast node) {
     session.settings.reset_all();
     session.client.prepared.clear();
     session.client.statements.clear();
-    if (session.start_role != "none") session.set_role("role", "", session_settings::scope::session);
+    if (session.authorization.start_role != "none") session.set_role("role", "", session_settings::scope::session);
     session.notifications.unlisten({});
     session.temporary.discard();
     session.advisory.clear();
-    session.debugger.reset();
+    session.debugging.debugger.reset();
     session.numbers_taken = {};
     return "DISCARD ALL";
 }

@@ -19,8 +19,8 @@ void send_import_notes(session_core& session, file_set const& files) {
 }  // namespace
 
 session_files& session_files::of(session_core& session) {
-    if (!session.files) session.files = std::make_shared<session_files>(session);
-    return *session.files;
+    if (!session.files_) session.files_ = std::make_shared<session_files>(session);
+    return *session.files_;
 }
 
 void session_files::require_privilege() const {
@@ -38,7 +38,8 @@ std::shared_ptr<file_set const> session_files::files_for(file_request const& req
         if (!earlier) continue;
         // COPY, CREATE TABLE AS and cursors bind their query twice, and rely on getting the same columns.
         // Parse and Bind have no sink, and still show the time of the statement before them.
-        if (session_->sink != nullptr && entry.second.statement_time == session_->running.time) return earlier->files;
+        if (session_->output.sink != nullptr && entry.second.statement_time == session_->running.time)
+            return earlier->files;
         // A stamp can miss a change, so it only saves reading the files again between preparing a statement and running it.
         if (!earlier->files->was_scanned()) candidates.push_back(earlier->files);
     }
@@ -54,7 +55,7 @@ std::shared_ptr<file_scan> session_files::open(file_request const& request) {
     require_privilege();
     auto scan = std::make_shared<file_scan>();
     scan->files = files_for(request);
-    if (session_->sink != nullptr) send_import_notes(*session_, *scan->files);
+    if (session_->output.sink != nullptr) send_import_notes(*session_, *scan->files);
     scan->number = ++last_number_;
     scan->columns = scan->files->columns();
     scan->row_count = scan->files->row_count();

@@ -28,13 +28,13 @@ public:
             case function_id::lo_unlink:
                 require_owner(session_.catalog(), session_.role, store_.find(store_.current(), object_id()));
                 store_.erase(store_.lock(object_id()).id);
-                std::erase_if(session_.large_objects,
+                std::erase_if(session_.current.large_objects,
                               [&](auto const& entry) { return entry.second.id == object_id(); });
                 return 1;
             case function_id::lo_open: return open();
             case function_id::lo_close:
                 descriptor();
-                session_.large_objects.erase(integer(0));
+                session_.current.large_objects.erase(integer(0));
                 return 0;
             case function_id::lowrite:
                 store_.write(lock_for_descriptor(), descriptor().position, arguments_[1].value.t);
@@ -73,8 +73,8 @@ private:
     schema::object_id object_id() const { return static_cast<schema::object_id>(integer(0)); }
 
     open_large_object& descriptor() const {
-        auto const entry = session_.large_objects.find(integer(0));
-        if (entry == session_.large_objects.end())
+        auto const entry = session_.current.large_objects.find(integer(0));
+        if (entry == session_.current.large_objects.end())
             throw error(errc::undefined_object, "invalid large-object descriptor: " + std::to_string(integer(0)));
         return entry->second;
     }
@@ -103,7 +103,7 @@ private:
         bool const writes = (integer(1) & write_flag) != 0;
         exec::sql_view const snapshot = writes ? store_.current() : session_.transaction()->view();
         require(snapshot, writes);
-        open_large_objects& all = session_.large_objects;
+        open_large_objects& all = session_.current.large_objects;
         std::int64_t const number = all.empty() ? 0 : all.rbegin()->first + 1;
         all[number] = {object_id(), 0, writes ? std::nullopt : std::optional(snapshot),
                        ++session_.routines.trigger_clock};
@@ -137,7 +137,7 @@ private:
 nullable_datum call_large_object_function(session_core& session, function_id which,
                                           std::span<nullable_datum const> arguments, arena& memory) {
     function_signature const& signature = signature_of(which);
-    if (writes_large_objects(which) && session.read_only)
+    if (writes_large_objects(which) && session.modes.read_only)
         throw session.refuse_writing("cannot execute " + std::string(signature.name) + "() in a read-only transaction");
     large_object_call call(session, arguments);
     if (signature.result == type_id::bytea || signature.result == type_id::void_)

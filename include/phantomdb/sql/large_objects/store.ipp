@@ -40,8 +40,8 @@ std::string large_object_store::page_key(schema::object_id id, std::int64_t page
 }
 
 exec::sql_view large_object_store::current() const {
-    return session_.level == mvcc::isolation::read_committed ? session_.transaction()->latest_view()
-                                                             : session_.transaction()->view();
+    return session_.modes.level == mvcc::isolation::read_committed ? session_.transaction()->latest_view()
+                                                                   : session_.transaction()->view();
 }
 
 guarded_object large_object_store::decode(schema::object_id id, std::string_view record) const {
@@ -67,7 +67,7 @@ guarded_object large_object_store::find(exec::sql_view const& view, schema::obje
 
 guarded_object large_object_store::lock(schema::object_id id) const {
     exec::sql_transaction& transaction = *session_.transaction();
-    if (session_.level == mvcc::isolation::read_committed) transaction.lock(key('m', id));
+    if (session_.modes.level == mvcc::isolation::read_committed) transaction.lock(key('m', id));
     else transaction.lock_row(key('m', id));
     guarded_object object = find(current(), id);
     store_access(object);

@@ -52,7 +52,7 @@ audit_entry login_entry(session_options const& who) {
 
 audit_entry session_entry(session_core const& session) {
     audit_entry entry = login_entry(session.options);
-    entry.pid = session.number;
+    entry.pid = session.number();
     entry.role = session.facts.user;
     entry.application = session.settings.raw("application_name");
     return entry;

@@ -96,9 +96,9 @@ void session_watch::become_idle() noexcept {
     if (run_.identity) return;
     if (!std::exchange(is_clock_fresh_, false)) clock_ns_ = unix_ns();
     std::lock_guard const hold(mutex_);
-    status_.phase = session_.block == block_state::idle     ? session_phase::idle
-                    : session_.block == block_state::failed ? session_phase::aborted
-                                                            : session_phase::in_transaction;
+    status_.phase = session_.current.block == block_state::idle     ? session_phase::idle
+                    : session_.current.block == block_state::failed ? session_phase::aborted
+                                                                    : session_phase::in_transaction;
     status_.state_change = moment_at(clock_ns_);
 }
 
@@ -228,7 +228,7 @@ void session_watch::report(std::string_view failure, bool is_slow, bool logs_pla
     reported_run entry;
     entry.run = run_;
     entry.database = session_.database;
-    entry.who = {session_.number, session_.facts.user, session_.options.database,
+    entry.who = {session_.number(), session_.facts.user, session_.options.database,
                  session_.settings.raw("application_name")};
     entry.lock_wait_ns = std::min(lock_wait_us_.load(std::memory_order_relaxed) * 1000, run_.duration_ns);
     entry.failure = failure;

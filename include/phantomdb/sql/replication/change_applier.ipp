@@ -37,7 +37,7 @@ acting_role::acting_role(session_core& session, schema::object_id role)
     : session_(session),
       role_(session.role),
       user_(session.catalog().role(role) ? session.catalog().role(role)->name : ""),
-      was_definer_(std::exchange(session.acts_as_definer, true)),
+      was_definer_(std::exchange(session.authorization.acts_as_definer, true)),
       settings_mark_(session.settings.mark()) {
     session.role = role;
     session.facts.user.swap(user_);
@@ -47,7 +47,7 @@ acting_role::~acting_role() {
     session_.settings.rollback_to(settings_mark_);
     session_.role = role_;
     session_.facts.user.swap(user_);
-    session_.acts_as_definer = was_definer_;
+    session_.authorization.acts_as_definer = was_definer_;
 }
 
 // ---- the table ----

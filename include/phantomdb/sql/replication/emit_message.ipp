@@ -41,9 +41,9 @@ logical_lsn commit_for_message(session_core& session, emitted_message const* mes
 
 std::uint64_t emit_message(session_core& session, bool is_transactional, std::string_view prefix,
                            std::string_view content) {
-    if (session.follows || session.transaction()->choose_leader() != nullptr)
+    if (session.routing().follows || session.transaction()->choose_leader() != nullptr)
         throw error(errc::read_only_sql_transaction, "cannot emit a logical message on a node that is not the leader");
-    if (is_transactional && session.read_only)
+    if (is_transactional && session.modes.read_only)
         throw session.refuse_writing("cannot emit a transactional message in a read-only transaction");
     system_identifier(session);  // This makes `pg_current_wal_lsn` comparable with the result.
     emitted_message message{0, std::string(prefix), std::string(content)};

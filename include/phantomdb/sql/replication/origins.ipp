@@ -18,7 +18,7 @@ namespace {
 class origin_claim {
 public:
     origin_claim(session_core& session, origin_id id) : holders_(session.shared.origins), key_(origin_key(id)) {
-        if (std::int32_t const holder = holders_.acquire(key_, session.number)) {
+        if (std::int32_t const holder = holders_.acquire(key_, session.number())) {
             throw error(errc::object_in_use, "replication origin with ID " + std::to_string(id) +
                                                  " is already active for PID " + std::to_string(holder));
         }
@@ -49,15 +49,16 @@ origin_id existing_origin(session_core& session, std::string_view name) {
 }
 
 session_origin& configured_origin(session_core& session) {
-    if (session.origin.id != 0) return session.origin;
+    if (session.claims.origin.id != 0) return session.claims.origin;
     throw error(errc::object_not_in_prerequisite_state, "no replication origin is configured");
 }
 
 void lock_origin_name(session_core& session, std::string_view name, mvcc::lock_mode mode) {
-    if (session.follows || session.transaction()->choose_leader() != nullptr)
+    if (session.routing().follows || session.transaction()->choose_leader() != nullptr)
         throw error(errc::read_only_sql_transaction,
                     "cannot change replication origins on a node that is not the leader");
-    if (session.read_only) throw session.refuse_writing("cannot change replication origins in a read-only transaction");
+    if (session.modes.read_only)
+        throw session.refuse_writing("cannot change replication origins in a read-only transaction");
     session.transaction()->lock(origin_name_lock(name), mode);
 }
 
@@ -121,13 +122,13 @@ void set_up_origin(session_core& session, std::string_view name) {
     origin_id const id = existing_origin(session, name);
     if (session.is_attached())
         throw error(errc::feature_not_supported, "cannot set up a replication origin within a typed transaction");
-    if (session.origin.id != 0)
+    if (session.claims.origin.id != 0)
         throw error(errc::object_not_in_prerequisite_state,
                     "cannot setup replication origin when one is already setup");
     origin_claim claim(session, id);
     system_identifier(session);  // This makes `pg_current_wal_lsn` comparable with the origin's local LSN.
     store_origin_progress(session, id, std::nullopt);
-    session.origin = {id, std::string(name), 0, 0, session.transaction()->epoch()};
+    session.claims.origin = {id, std::string(name), 0, 0, session.transaction()->epoch()};
     claim.keep();
 }
 
@@ -162,7 +163,7 @@ nullable_datum call_origin_function(session_core& session, function_id which, st
         case function_id::origin_session_progress:
             session.await_group();
             return remote_lsn_of(session, configured_origin(session).id, arguments[0].value.i != 0, memory);
-        case function_id::origin_session_is_setup: return datum{std::int64_t{session.origin.id != 0}};
+        case function_id::origin_session_is_setup: return datum{std::int64_t{session.claims.origin.id != 0}};
         case function_id::origin_drop: drop_origin(session, name()); break;
         case function_id::origin_advance: advance_origin(session, name(), lsn(1)); break;
         case function_id::origin_session_setup: set_up_origin(session, name()); break;
@@ -173,16 +174,18 @@ nullable_datum call_origin_function(session_core& session, function_id which, st
         case function_id::origin_xact_setup:
             set_remote_commit(configured_origin(session), lsn(0), arguments[1].value.i);
             break;
-        default: PHANTOMDB_ASSERT(which == function_id::origin_xact_reset); set_remote_commit(session.origin, 0, 0);
+        default:
+            PHANTOMDB_ASSERT(which == function_id::origin_xact_reset);
+            set_remote_commit(session.claims.origin, 0, 0);
     }
     return datum{std::string_view("")};
 }
 
 void record_origin_progress(session_core& session) {
     exec::sql_transaction& transaction = *session.transaction();
-    session_origin const& origin = session.origin;
+    session_origin const& origin = session.claims.origin;
     // Writes count even if a rollback to a savepoint has undone them.
-    if (!transaction.view().own() && !transaction.has_late_writes() && session.shown_transaction == 0) return;
+    if (!transaction.view().own() && !transaction.has_late_writes() && session.current.shown_id == 0) return;
     if (transaction.choose_leader() != nullptr || transaction.epoch() != origin.leader_epoch) {
         throw error(errc::object_not_in_prerequisite_state,
                     "replication origin \"" + origin.name + "\" was set up before the leader changed")
@@ -195,8 +198,8 @@ void record_origin_progress(session_core& session) {
 }
 
 void release_origin(session_core& session) {
-    session.shared.origins.release(origin_key(session.origin.id));
-    session.origin = {};
+    session.shared.origins.release(origin_key(session.claims.origin.id));
+    session.claims.origin = {};
 }
 
 }  // namespace phantomdb::sql::replication

@@ -148,7 +148,7 @@ exec::sql_transaction begin_slot_creation(session_core& session, std::string con
 void commit_new_slot(session_core& session, exec::sql_transaction& transaction, std::string const& name,
                      exec::slot_record const& slot) {
     transaction.put(exec::slot_key(name), codec::pack(slot));
-    session.has_temporary_slots |= slot.is_temporary;
+    session.claims.has_temporary_slots |= slot.is_temporary;
     session.shared.replication_slots.set_temporary(name, slot.is_temporary);
     commit_slot_change(session, transaction);
 }
@@ -200,7 +200,7 @@ void drop_slot(session_core& session, std::string const& name, bool waits) {
 }
 
 active_slot::active_slot(session_core& session, std::string name) : session_(session), name_(std::move(name)) {
-    if (std::int32_t const holder = session.shared.replication_slots.acquire(name_, session.number))
+    if (std::int32_t const holder = session.shared.replication_slots.acquire(name_, session.number()))
         throw error(errc::object_in_use, slot_title(name_) + " is active for PID " + std::to_string(holder));
 }
 

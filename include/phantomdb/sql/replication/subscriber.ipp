@@ -73,7 +73,7 @@ subscriber::~subscriber() = default;
 
 std::string subscriber::request(std::optional<std::uint32_t> reply_bytes) {
     state& own = *state_;
-    if (own.session.terminated) own.session.cancel.stop();
+    if (own.session.is_terminated()) own.session.cancel.stop();
     if (!own.is_within_transaction())
         own.stored = replication::state_of(own.data.shared().engine.view(), own.definition.id);
     auto const database = own.data.shared().catalog.current()->database(own.session.database);
@@ -88,7 +88,7 @@ std::string subscriber::request(std::optional<std::uint32_t> reply_bytes) {
 void subscriber::apply(std::string_view packed) {
     state& own = *state_;
     session_core& session = own.session;
-    cancellable const here(&session.cancelled);
+    cancellable const here(session.cancel_flag());
     auto reply = codec::unpack<replication::change_reply>(packed);
     if (!own.is_within_transaction()) {
         replication::subscription_state const asked = own.stored;

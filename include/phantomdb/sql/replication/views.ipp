@@ -186,7 +186,8 @@ std::vector<system_table> const& replication_tables() {
 
 std::int64_t replication::forget_rejected_changes(session_context& session, std::string_view name) {
     session.require_superuser("forget rejected changes");
-    if (session.read_only) throw session.refuse_writing("cannot forget rejected changes in a read-only transaction");
+    if (session.modes.read_only)
+        throw session.refuse_writing("cannot forget rejected changes in a read-only transaction");
     auto const& all = session.catalog().database(session.database)->replication.subscriptions;
     auto const subscription = std::ranges::find(all, name, &schema::subscription_descriptor::name);
     if (subscription == all.end())

@@ -165,14 +165,14 @@ void require_state_for_snapshot(session_core const& session, snapshot_action act
         std::string const name = action == snapshot_action::used ? "use" : "export";
         throw error(sqlstate{"25000"}, "CREATE_REPLICATION_SLOT ... (SNAPSHOT '" + name + "') must " + rule);
     };
-    bool const is_in_block = session.block == block_state::block;
+    bool const is_in_block = session.current.block == block_state::block;
     if (action == snapshot_action::exported) require(!is_in_block, "not be called inside a transaction");
     if (action != snapshot_action::used) return;
     require(is_in_block, "be called inside a transaction");
-    require(session.level == mvcc::isolation::repeatable_read,
+    require(session.modes.level == mvcc::isolation::repeatable_read,
             "be called in REPEATABLE READ isolation mode transaction");
-    require(!session.statement_ran, "be called before any query");
-    require(session.savepoints.empty(), "not be called in a subtransaction");
+    require(!session.current.statement_ran, "be called before any query");
+    require(session.current.savepoints.empty(), "not be called in a subtransaction");
 }
 
 void run_slot_creation(session_core& session, command const& request, result_sink& sink) {
@@ -189,7 +189,7 @@ void run_slot_creation(session_core& session, command const& request, result_sin
 }  // namespace
 
 void run_replication_command(session_core& session, std::string_view text, result_sink& sink, replication_link& link) {
-    if (session.block == block_state::idle) session.exported.clear();
+    if (session.current.block == block_state::idle) session.current.exported.clear();
     command const request = parse_command(text);
     session.refuse_failed();
     require_slot_access(session);
@@ -198,7 +198,7 @@ void run_replication_command(session_core& session, std::string_view text, resul
         case command_kind::create_slot: run_slot_creation(session, request, sink); break;
         case command_kind::drop_slot: drop_slot(session, request.slot, request.waits); break;
         case command_kind::start_replication:
-            if (session.block != block_state::idle)
+            if (session.current.block != block_state::idle)
                 throw error(errc::active_sql_transaction, "START_REPLICATION cannot run inside a transaction block");
             slot_stream(session, request, link).run();
             sink.complete("COPY 0");

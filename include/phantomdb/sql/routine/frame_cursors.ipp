@@ -43,7 +43,7 @@ std::shared_ptr<portal> frame::portal_of(step const& now, query_result const& an
     cursor->returns_rows = cursor->has_begun = true;
     cursor->tag = "SELECT 0";
     cursor->scrollable = now.what != step::kind::for_query && !now.flag;
-    cursor->depth = session_.savepoints.size();
+    cursor->depth = session_.current.savepoints.size();
     std::vector<datum> values(answer.columns->size());
     std::vector<std::uint8_t> nulls(values.size());
     row_block row;

@@ -65,17 +65,18 @@ frame::outcome frame::guarded_block(step const& now) {
         return ended;
     } catch (error& wrong) {
         // The schema change that has called this routine has to run again, which no handler may prevent.
-        if (session_.kept_notices != nullptr && dynamic_cast<exec::definitions_moved const*>(&wrong) != nullptr) throw;
+        if (session_.output.kept_notices != nullptr && dynamic_cast<exec::definitions_moved const*>(&wrong) != nullptr)
+            throw;
         handler = std::ranges::find_if(now.branches, [&](step::branch const& branch) {
             return std::ranges::any_of(branch.states,
                                        [&](sqlstate wanted) { return is_handled_by(wrong.code, wanted); });
         });
-        if (handler == now.branches.end() || session_.terminated) throw;
+        if (handler == now.branches.end() || session_.is_terminated()) throw;
         add_own_context(wrong);
         caught = std::move(wrong);
     }
     if (caught->code == errc::query_canceled) session_.clear_interrupt();
-    if (session_.kept_notices == nullptr) {
+    if (session_.output.kept_notices == nullptr) {
         session_.rollback_to(before);
     } else {  // called by a definition, whose edit has to stay
         session_.transaction()->rollback_to(before.mark);

@@ -108,11 +108,11 @@ void require_nestable(session_core& session, ast node) {
                               : node.is("IndexStmt")                                      ? "CREATE INDEX CONCURRENTLY"
                                                                                           : "DROP INDEX CONCURRENTLY";
     if (!alone.empty()) throw error(errc::active_sql_transaction, alone + " cannot be executed from a function");
-    if (session.acts_as_definer && node.text("kind") == "VAR_RESET_ALL")  // it would reach the role
+    if (session.authorization.acts_as_definer && node.text("kind") == "VAR_RESET_ALL")  // it would reach the role
         throw error(errc::feature_not_supported, "RESET ALL is not supported within a security-definer function");
     bool const defines_nothing = node.is("CallStmt") || node.is("DoStmt") || node.is("VariableSetStmt") ||
                                  node.is("NotifyStmt") || node.is("FetchStmt");
-    if (session.kept_notices != nullptr && !defines_nothing)
+    if (session.output.kept_notices != nullptr && !defines_nothing)
         throw error(errc::feature_not_supported, "a routine that a DDL statement calls can only run queries");
 }
 
@@ -121,7 +121,7 @@ std::string run_nested_utility(session_core& session, prepared_statement const& 
     require_nestable(session, prepared.node());
     auto const before = session.context().catalog;
     std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
-    if (session.kept_notices == nullptr) session.finish_edit();
+    if (session.output.kept_notices == nullptr) session.finish_edit();
     if (session.context().catalog == before) return tag;
     ++session.routines.nested_definitions;
     if (running_statement const* const around =
@@ -138,14 +138,14 @@ std::string run_nested_utility(session_core& session, prepared_statement const& 
 /// the next write would copy pages. Nothing where it has to take the usual way.
 std::optional<std::uint64_t> run_plain_insert(session_core& session, prepared_statement const& prepared,
                                               std::span<nullable_datum const> parameters) {
-    if (session.read_only || session.shared.replica) return std::nullopt;
+    if (session.modes.read_only || session.shared.replica) return std::nullopt;
     auto const query = compile(session, prepared);
     require_rights(session, *query);
     if (query->bound.tag != "INSERT" || query->tables.front().partitions)
         return std::nullopt;  // The lock of a partition can restart the statement.
     session.lock_for_writing(query->changed_tables.front());
     if (session.catch_up_with_definitions(query->bound.tables)) return std::nullopt;
-    session.statement_ran = true;
+    session.current.statement_ran = true;
     running_statement triggers(session, query->changed_tables);
     exec::table_writer writer(triggers.writing());
     triggers.begin_query(*query);
@@ -331,7 +331,7 @@ bool frame::holds(sql_text& condition) {
 /// A new snapshot where the routine is volatile. Not within a definition, whose edit rests on the catalog as it is.
 void frame::begin_statement() {
     ++session_.routines.nested_statements;
-    if (session_.routines.fixed_view == nullptr && session_.kept_notices == nullptr) session_.start_statement();
+    if (session_.routines.fixed_view == nullptr && session_.output.kept_notices == nullptr) session_.start_statement();
 }
 
 query_result frame::run_prepared(prepared_statement const& prepared, std::span<nullable_datum const> parameters,
@@ -374,7 +374,7 @@ query_result frame::open_query(prepared_statement const& prepared, std::span<nul
     query_result answer;
     // A node of a cluster may have to catch up before it knows the names of a query, which `run_query` does.
     if (session_.shared.replica && !prepared.compiled && session_.routines.fixed_view == nullptr &&
-        session_.kept_notices == nullptr) {
+        session_.output.kept_notices == nullptr) {
         try {
             compile(session_, prepared);
         } catch (error const&) {

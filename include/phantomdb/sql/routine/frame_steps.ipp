@@ -233,7 +233,8 @@ void frame::end_transaction(step const& now) {
             cursor->hold = cursor->committed = true;
         }
     }
-    auto modes = std::tie(session_.level, session_.level_name, session_.read_only, session_.deferrable);
+    auto modes =
+        std::tie(session_.modes.level, session_.modes.level_name, session_.modes.read_only, session_.modes.deferrable);
     std::tuple<mvcc::isolation, std::string_view, bool, bool> const before = modes;
     if (now.flag) session_.commit();
     else session_.rollback();

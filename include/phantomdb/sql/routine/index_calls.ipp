@@ -30,16 +30,16 @@ index_call_scope::index_call_scope(session_core& session, schema::table_descript
       owner_(session, definer_for_index(session, table, index)),
       settings_mark_(session.settings.mark()),
       caller_view_(session.routines.caller_view),
-      was_read_only_(session.read_only),
+      was_read_only_(session.modes.read_only),
       was_in_index_(session.routines.is_in_index) {
     if (caller_view_ == nullptr) session.routines.caller_view = &own_view_.emplace(session.transaction()->view());
-    session.read_only = session.routines.is_in_index = true;
+    session.modes.read_only = session.routines.is_in_index = true;
 }
 
 index_call_scope::~index_call_scope() {
     session_.routines.caller_view = caller_view_;
     session_.routines.is_in_index = was_in_index_;
-    session_.read_only = was_read_only_;
+    session_.modes.read_only = was_read_only_;
     session_.settings.rollback_to(settings_mark_);
 }
 

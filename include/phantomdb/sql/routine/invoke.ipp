@@ -30,8 +30,8 @@ routine_surroundings::routine_surroundings(session_core& session, schema::routin
         user_before_ = owner->name;
         user_before_.swap(session.facts.user);  // rows of the caller may point into it
         role_before_ = std::exchange(session.role, owner->id);
-        was_definer_ = std::exchange(session.acts_as_definer, true);
-        session.schema_seen = {};
+        was_definer_ = std::exchange(session.authorization.acts_as_definer, true);
+        session.forget_current_schema();
     }
     try {
         for (std::string const& setting : entry.settings)
@@ -63,15 +63,12 @@ void routine_surroundings::restore() noexcept {
     } catch (std::exception const&) {  // then they end with the transaction
     }
     // The statements of the routine have applied its settings, and the caller's statement continues.
-    if (auto const& now = session_.settings.active(); session_.spill && !settings_before_.empty()) {
-        session_.spill->configure(now.work_memory_kb, now.operator_memory_kb, now.temp_file_limit_kb,
-                                  now.logged_temp_file_kb);
-    }
+    if (!settings_before_.empty()) session_.apply_spill_settings();
     if (role_before_ == 0) return;
     session_.role = role_before_;
     session_.facts.user.swap(user_before_);
-    session_.acts_as_definer = was_definer_;
-    session_.schema_seen = {};
+    session_.authorization.acts_as_definer = was_definer_;
+    session_.forget_current_schema();
 }
 
 invocation::invocation(session_core& session, std::shared_ptr<program> code)
@@ -162,7 +159,7 @@ nullable_datum call_model_routine(session_core& session, schema::routine_descrip
 /// Whether a CALL or DO that begins now may end the transaction.
 bool may_end_transaction(session_core const& session) {
     if (session.routines.innermost) return session.routines.innermost->may_commit;
-    return session.block == block_state::implicit && !session.running.in_script && !session.is_attached();
+    return session.current.block == block_state::implicit && !session.running.in_script && !session.is_attached();
 }
 
 std::shared_ptr<prepared_statement const> query_of_arguments(prepared_statement const& call) {
@@ -195,7 +192,7 @@ std::string run_do(session_core& session, ast node) {
     if (entry->language != "plpgsql")
         throw error(errc::undefined_object, "language \"" + entry->language + "\" does not exist");
     bool const may_commit = may_end_transaction(session);
-    session.statement_ran = true;
+    session.current.statement_ran = true;
     invocation call(session, compile_routine(session, entry, {}, 0));
     call->may_commit = may_commit;
     call->run();
@@ -213,7 +210,7 @@ std::string run_call(session_core& session, prepared_statement const& prepared,
     auto const query = compile(session, *source);
     if (parameters.size() < query->bound.parameters.size())
         throw error(errc::protocol_violation, "too few parameters for the CALL");
-    session.statement_ran = true;
+    session.current.statement_ran = true;
     std::vector<value> values;
     session.query(*source, parameters, [&](std::span<nullable_datum const> row) {
         for (std::size_t i = 0; i < row.size(); ++i)

@@ -85,7 +85,7 @@ private:
 /// Fires the deferred triggers: `all`, or those that SET CONSTRAINTS has made immediate.
 void fire_deferred(session_core& session, bool all);
 /// 55006 if deferred triggers of the table wait, or a running statement writes to it.
-void refuse_table_in_use(session_core& session, std::string const& command,
+void refuse_table_in_use(session_context const& session, std::string const& command,
                          function_ref<bool(schema::object_id)> is_meant);
 /// Runs an INSERT of values, without ON CONFLICT and RETURNING, as a part of the statement that `writer` belongs to. Returns its count.
 std::uint64_t insert_values(session_core& session, compiled_query const& query,

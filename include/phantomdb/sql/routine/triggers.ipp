@@ -465,7 +465,7 @@ void running_statement::refuse_use(std::string const& command, function_ref<bool
     }
 }
 
-void refuse_table_in_use(session_core& session, std::string const& command,
+void refuse_table_in_use(session_context const& session, std::string const& command,
                          function_ref<bool(schema::object_id)> is_meant) {
     if (session.routines.running) session.routines.running->refuse_use(command, is_meant);
     for (lazy_query const* const cursor : session.running.lazy_queries) {

@@ -58,7 +58,7 @@ private:
     nullable_datum result(std::string_view bytes) const { return datum{context_.memory.copy(bytes)}; }
 
     exec::sql_transaction& writing() const {
-        if (session_.read_only)
+        if (session_.modes.read_only)
             throw session_.refuse_writing("cannot execute " + function_name() + "() in a read-only transaction");
         session_.context().changed_sagas = true;
         see_newest_records();

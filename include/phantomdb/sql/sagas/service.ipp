@@ -59,7 +59,7 @@ public:
         login wanted{catalog->database(saga.database), catalog->role(saga.owner), saga.search_path};
         if (!wanted.database) throw error(errc::invalid_catalog_name, "the database of the saga does not exist");
         if (!wanted.role) throw error(errc::undefined_object, "the owner of the saga does not exist");
-        if (!session_ || session_->terminated || wanted != login_) open(std::move(wanted));
+        if (!session_ || session_->is_terminated() || wanted != login_) open(std::move(wanted));
         session_->clear_interrupt();
         session_->begin(block_state::block);
         session_->start_statement(false);
@@ -68,7 +68,7 @@ public:
 
     std::string run(sagas::step_definition const& step, sagas::record const& one) override {
         session_core& session = *session_;
-        cancellable const here(&session.cancelled);
+        cancellable const here(session.cancel_flag());
         bool const undoes = one.status == sagas::phase::undoing;
         auto const alarm = undoes ? statement_timer::alarm() : alarm_at(one.deadline);
         std::string const token = sagas::token_of(one);
@@ -97,7 +97,7 @@ public:
     void commit() override {
         bool has_set = false;
         {
-            cancellable const here(&session_->cancelled);  // for deferred triggers
+            cancellable const here(session_->cancel_flag());  // for deferred triggers
             // Ahead of the commit, which forgets that they have changed settings.
             if (!session_->routines.deferred.empty()) pl::fire_deferred(*session_, true);
             has_set = session_->settings.mark() != 0;
@@ -119,7 +119,7 @@ public:
     }
     std::int32_t session_number() const override {
         std::lock_guard const hold(mutex_);
-        return session_ ? session_->number : 0;
+        return session_ ? session_->number() : 0;
     }
 
 private:

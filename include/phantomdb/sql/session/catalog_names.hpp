@@ -16,6 +16,7 @@
 
 namespace phantomdb::sql {
 
+class name_context;
 class session_core;
 
 /// Names and objects as one session sees them: by its search path, in the catalog of its transaction. Used by the session's thread.
@@ -42,7 +43,7 @@ private:
 };
 
 /// Finds objects in `names` for a session, which must outlive the result.
-object_lookup lookup_of(session_core const& session, name_space names);
+object_lookup lookup_of(name_context const& session, name_space names);
 
 using schema::split_name;
 

@@ -28,7 +28,7 @@ written_type parse_written_type(std::string_view written) {
 
 }  // namespace
 
-object_lookup lookup_of(session_core const& session, name_space names) {
+object_lookup lookup_of(name_context const& session, name_space names) {
     return {std::move(names), session.options.database, parse_written_type};
 }
 

@@ -1,8 +1,7 @@
 /// @file Defines `session_core`, which joins the parts of a session, and declares the functions that run statements.
 ///
-/// Private to the library: `session` is the way in. The parts are the transaction context, the names
-/// (name_context.hpp), the transaction's modes and DDL (session_context.hpp), the running statement
-/// (statement_context.hpp) and the client's objects (client_objects.hpp). Code that calls into statements is in dispatch/.
+/// Private to the library: `session` is the way in. docs/internals/sessions.md lists the parts and their owners. Code
+/// that calls into statements is in dispatch/.
 #pragma once
 
 #include <phantomdb/exec/vector/dynamic_context.hpp>
@@ -10,13 +9,10 @@
 #include <phantomdb/instance/system/advisory_locks.hpp>
 #include <phantomdb/sql/session/client_objects.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
-#include <phantomdb/sql/session/open_large_objects.hpp>
-#include <phantomdb/sql/session/routine_state.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/session_origin.hpp>
 #include <phantomdb/sql/session/session_watch.hpp>
-#include <phantomdb/sql/session/statement_context.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -33,21 +29,12 @@
 
 namespace phantomdb::sql {
 
-namespace debug {
-class debugger;
-}  // namespace debug
-
 class session_files;
 
-/// Adds the session's own state to a savepoint of the transaction.
-struct savepoint : transaction_context::savepoint {
-    std::string name;
-    std::size_t settings_mark = 0;
-    std::map<schema::object_id, table_changes> changed;
-    bool read_only = false, deferrable = false;  ///< of the transaction, when it was made
-    std::size_t notifications_mark = 0;
-    std::uint64_t trigger_clock = 0;
-    std::size_t audit_mark = 0;
+/// What a session holds for logical replication. The code in sql/replication/ sets it, and the session's end releases it.
+struct replication_claims {
+    session_origin origin;
+    bool has_temporary_slots = false;
 };
 
 /// All of a session but its public face. Used by the session's thread; `interrupt` from any.
@@ -57,19 +44,25 @@ public:
     session_core(instance::shared_state& where, session_options options);
     ~session_core() override;
 
-    statement_context running;
-    pl::session_state routines;
+    // Members are destroyed in reverse order: cursors end before the watch, and all of them before the transaction.
     exec::random_stream random;
+    replication_claims claims;
+    monitor::session_watch watch{*this};
+    monitor::session_audit audit{*this};
+
+private:
+    friend class session_files;
+
+    std::shared_ptr<session_files> files_;  // `session_files::of` creates it on first use.
+    std::atomic<bool> cancelled_{false};
+    std::atomic<bool> terminated_{false};
+
+public:
+    session_notifications notifications{*this};
+    client_objects client;
+    exec::taken_numbers numbers_taken;  ///< for currval
 
     // ---- the transaction (dispatch/transaction.ipp) ----
-
-    std::vector<savepoint> savepoints;
-    std::string transaction_mark;  ///< what phantom.transaction_id() gave; empty: nobody has asked
-    std::int64_t transaction_time = 0;
-    std::vector<std::shared_ptr<exported_snapshot const>> exported;
-    bool has_temporary_slots = false;
-    std::uint64_t shown_transaction = 0;  ///< It is the transaction's number once its ID has been requested.
-    session_origin origin;
 
     /// Returns the result of `txid_current`, and tracks the transaction for `pg_xact_status`.
     std::int64_t show_transaction_id();
@@ -83,8 +76,6 @@ public:
     /// Before a snapshot is taken on a node of a group: whether it will show everything that was committed before is made sure of,
     /// unless the session does not ask for that, which counts for nothing where a remote transaction is about `to_write`. 57P03.
     void await_group(bool to_write = false) const;
-    /// How old the node's last word from its leader was when the snapshot was taken: phantomdb.max_staleness.
-    mutable std::chrono::microseconds staleness{0};
     /// The same, and a snapshot from after it where the isolation level allows a new one.
     void see_group(bool to_write = false);
     /// Notes whether this node takes writes; as PostgreSQL's clients ask it, whether it is a standby.
@@ -110,7 +101,7 @@ public:
     void refuse_failed() const;
     /// Whether what a statement does to its transaction can matter to a later one.
     bool in_block() const {
-        return block == block_state::block || block == block_state::failed || running.in_script ||
+        return current.block == block_state::block || current.block == block_state::failed || running.in_script ||
                routines.innermost != nullptr;
     }
 
@@ -122,13 +113,9 @@ public:
     /// Adds what was counted to the statistics of the instance.
     void merge_usage();
     exec::call_context call(arena& memory);
-    using row_visitor = std::function<void(std::span<nullable_datum const>)>;
+    using session_context::row_visitor;
     /// Runs a query of our own within the current statement; what `row` gets is borrowed for the call.
     void query(std::string const& text, row_visitor const& row);
-    /// The same for DDL that checks or rewrites a table, where no policy may hide a row. The columns are converted to the types
-    /// of `assigned_to`, as INSERT would, where there are any. `is_definition`: as in `prepared_statement`.
-    void query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to = {},
-                        bool is_definition = false);
     /// Runs a query that is kept.
     void query(prepared_statement const& own, std::span<nullable_datum const> parameters, row_visitor const& row);
     value default_of(schema::table_descriptor const& table, std::size_t column);
@@ -136,29 +123,23 @@ public:
     /// `memory`, and checks CHECK conditions. 23514.
     void apply_rules(schema::table_layout const& layout, std::vector<datum>& values, std::vector<std::uint8_t>& nulls,
                      arena& memory);
-    monitor::session_watch watch{*this};
-    monitor::session_audit audit{*this};
-    std::shared_ptr<debug::debugger> debugger;  ///< of the last phantom.debug; null: none
-    std::shared_ptr<session_files> files;       ///< `session_files::of` creates it on first use.
-    bool is_debugged = false;                   ///< this session runs the statement of another one's debugger
 
-    std::atomic<bool> cancelled{false};  ///< `cancel`, as kernels look at it
-    std::atomic<bool> terminated{false};
+    /// Returns the flag that mirrors `cancel` for kernels.
+    std::atomic<bool> const* cancel_flag() const { return &cancelled_; }
+    bool is_terminated() const { return terminated_; }
     void interrupt(mvcc::interrupt_reason why);
     void clear_interrupt();
+    /// Lets a terminated session run the transactions that clean up after it.
+    void clear_termination() {
+        terminated_ = false;
+        clear_interrupt();
+    }
     /// Raises an interrupt once `statement_timeout` has passed, until the alarm is gone; null where there is no limit.
     std::optional<statement_timer::alarm> limit_time();
     /// Before a statement: that the one before it ran out of time as it ended says nothing about this one.
     void forget_timeout();
 
-    session_notifications notifications{*this};
     std::span<std::string const> listening_channels() const override { return notifications.channels(); }
-
-    // ---- by name ----
-
-    client_objects client;
-    exec::taken_numbers numbers_taken;  ///< for currval
-    bool took_number = false;           ///< by nextval, in the running transaction
 
     // ---- simple queries (dispatch/session.ipp, dispatch/query.ipp) ----
 
@@ -171,8 +152,10 @@ public:
         session_core& session;
     } advisory_loss{*this};
     advisory_locks advisory;
-    open_large_objects large_objects;
 
+    void set_server_address(std::string address) { server_address_ = std::move(address); }
+    std::string_view client_endpoint() const override { return options.client_address; }
+    std::string_view server_endpoint() const override { return server_address_; }
     nullable_datum ask(function_id which, exec::call_context& context,
                        std::span<nullable_datum const> arguments) override;
     bool runs_routines_of(schema::table_descriptor const& table) const override;
@@ -204,7 +187,7 @@ private:
     /// Rolls back after a commit that failed with the exception being handled, and throws what the client is to hear.
     [[noreturn]] void fail_to_end(error const& wrong);
     void report_state(transaction_state state) {
-        if (shown_transaction != 0) shared.engine.shown_ids.finish(shown_transaction, state);
+        if (current.shown_id != 0) shared.engine.shown_ids.finish(current.shown_id, state);
     }
     void end_transaction();
     void forget_indexes();
@@ -217,11 +200,7 @@ private:
 
     std::map<schema::object_id, row_rules> rules_;
     std::map<std::string, prepared_statement> defaults_;  ///< by expression and type
-
-public:
-    std::string server_address;  ///< of `session::set_server_address`
-    std::string_view client_endpoint() const override { return options.client_address; }
-    std::string_view server_endpoint() const override { return server_address; }
+    std::string server_address_;
 };
 
 // ---- transaction statements (dispatch/transaction.ipp, dispatch/two_phase.ipp) ----

@@ -79,8 +79,8 @@ std::shared_ptr<portal_rows> start_lazy_query(session_core& session, prepared_st
     session.start_statement();
     auto const alarm = session.limit_time();
     if (has_effects) return open_with_side_effects(session, prepared, parameters, way);
-    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
-    if (keeps_snapshot ? !session.statement_ran : !query->tables.empty()) see_group_or_replica(session, *query);
+    bool const keeps_snapshot = session.modes.level != mvcc::isolation::read_committed;
+    if (keeps_snapshot ? !session.current.statement_ran : !query->tables.empty()) see_group_or_replica(session, *query);
     await_locked_tables(session, *query);
     query = compile(session, prepared);  // the snapshot may have brought a newer catalog
     return lazy_query::is_possible(*query) ? open_lazily(session, prepared, query, parameters, way) : nullptr;
@@ -154,17 +154,20 @@ std::shared_ptr<portal_rows> open_with_side_effects(session_core& session, prepa
                                                     std::span<nullable_datum const> parameters,
                                                     portal_rows::way_back way) {
     // A schema change that calls a routine keeps its snapshot, and no cursor of that routine outlives it.
-    if (session.kept_notices != nullptr) return nullptr;
-    bool const takes_snapshot = session.routines.fixed_view == nullptr &&
-                                (session.level == mvcc::isolation::read_committed || !session.statement_ran);
+    if (session.output.kept_notices != nullptr) return nullptr;
+    bool const takes_snapshot =
+        session.routines.fixed_view == nullptr &&
+        (session.modes.level == mvcc::isolation::read_committed || !session.current.statement_ran);
     if (takes_snapshot)
-        session.see_group(session.serves && !session.read_only && compile(session, prepared)->locks_rows());
+        session.see_group(session.routing().serves && !session.modes.read_only &&
+                          compile(session, prepared)->locks_rows());
     for (;;) {
         auto query = compile(session, prepared);
         if (!lazy_query::has_side_effects(*query)) return nullptr;
         if (await_locked_tables(session, *query)) continue;
         if (query->locks_rows()) {
-            if (session.read_only) return nullptr;  // running it reports the error, unless its tables are temporary
+            if (session.modes.read_only)
+                return nullptr;  // running it reports the error, unless its tables are temporary
             require_rights(session, *query);
             for (schema::object_id const table : query->locked_tables) session.lock_for_writing(table);
             if (session.catch_up_with_definitions(query->bound.tables)) continue;
@@ -246,7 +249,7 @@ std::string run_declare(session_core& session, prepared_statement const& outer,
     made->scrollable = (options & scroll) || (!(options & no_scroll) && !query->locks_rows() && query->runs_backwards);
     made->hold = options & hold;
     made->binary = options & binary;
-    made->depth = session.savepoints.size();
+    made->depth = session.current.savepoints.size();
     using way_back = portal_rows::way_back;
     way_back const way = !made->scrollable             ? way_back::never
                          : (options & (scroll | hold)) ? way_back::kept

@@ -11,11 +11,11 @@ namespace {
 /// Keeps what a statement has to say until it is certain that it is not run again.
 class said_once {
 public:
-    explicit said_once(session_context& session) : session_(session) { session.kept_notices = &notices_; }
+    explicit said_once(session_context& session) : session_(session) { session.output.kept_notices = &notices_; }
     ~said_once() {
-        session_.kept_notices = nullptr;
-        if (session_.sink == nullptr) return;
-        for (notice const& one : notices_) session_.sink->on_notice(one);
+        session_.output.kept_notices = nullptr;
+        if (session_.output.sink == nullptr) return;
+        for (notice const& one : notices_) session_.output.sink->on_notice(one);
     }
     said_once(said_once const&) = delete;
     said_once& operator=(said_once const&) = delete;
@@ -32,8 +32,9 @@ private:
 std::optional<std::string> until_settled(session_context& session,
                                          std::function<std::optional<std::string>()> const& define) {
     // An element of CREATE SCHEMA: all of it begins again.
-    if (session.kept_notices != nullptr) return define();
-    savepoint const before = session.core().now({});
+    if (session.output.kept_notices != nullptr) return define();
+    session_core& core = session.core();
+    savepoint const before = core.now({});
     said_once said(session);
     for (;;) {
         try {
@@ -42,10 +43,10 @@ std::optional<std::string> until_settled(session_context& session,
             session.transaction()->release(before.mark);
             return tag;
         } catch (exec::definitions_moved const&) {
-            if (session.level != mvcc::isolation::read_committed) throw;
+            if (session.modes.level != mvcc::isolation::read_committed) throw;
             said.take_back();
-            session.core().undo_to(before);
-            session.core().start_statement();
+            core.undo_to(before);
+            core.start_statement();
         }
     }
 }

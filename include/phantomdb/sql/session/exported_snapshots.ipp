@@ -58,42 +58,44 @@ std::shared_ptr<exported_snapshot const> find_exported(snapshot_registry& regist
 }  // namespace
 
 std::string export_snapshot(session_core& session, exported_snapshot snapshot) {
-    session.exported.push_back(std::make_shared<exported_snapshot const>(std::move(snapshot)));
+    session.current.exported.push_back(std::make_shared<exported_snapshot const>(std::move(snapshot)));
     // The random part keeps an identifier from matching on another node, or after a restart.
     std::string identifier =
-        fmt::format("{:08X}-{:08X}-{}", session.number,
-                    static_cast<std::uint32_t>(session.shared.shard->random_number()), session.exported.size());
+        fmt::format("{:08X}-{:08X}-{}", session.number(),
+                    static_cast<std::uint32_t>(session.shared.shard->random_number()), session.current.exported.size());
     snapshot_registry& registry = session.shared.exports;
     std::lock_guard const hold(registry.mutex);
-    if (session.exported.size() == 1)
+    if (session.current.exported.size() == 1)
         std::erase_if(registry.snapshots, [](auto const& entry) { return entry.second.expired(); });
-    registry.snapshots[identifier] = session.exported.back();
+    registry.snapshots[identifier] = session.current.exported.back();
     return identifier;
 }
 
 std::string export_own_snapshot(session_core& session) {
-    if (!session.savepoints.empty())
+    if (!session.current.savepoints.empty())
         throw error(errc::active_sql_transaction, "cannot export a snapshot from a subtransaction");
     transaction_context const& context = session.context();
     return export_snapshot(session, {{session.transaction()->untracked_view().base(), {}, nullptr},
                                      context.defined ? context.defined.base : context.catalog,
                                      session.database,
-                                     session.level == mvcc::isolation::serializable});
+                                     session.modes.level == mvcc::isolation::serializable});
 }
 
 void import_snapshot(session_core& session, std::string const& identifier) {
-    if (session.statement_ran || !session.savepoints.empty() || session.transaction()->has_writes())
+    if (session.current.statement_ran || !session.current.savepoints.empty() || session.transaction()->has_writes())
         throw error(errc::active_sql_transaction, "SET TRANSACTION SNAPSHOT must be called before any query");
     auto const refusal = [](char const* message) { return error(errc::feature_not_supported, message); };
-    if (session.level == mvcc::isolation::read_committed)
+    if (session.modes.level == mvcc::isolation::read_committed)
         throw refusal("a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
     auto const snapshot = find_exported(session.shared.exports, identifier);
-    if (session.level == mvcc::isolation::serializable) {
+    if (session.modes.level == mvcc::isolation::serializable) {
         if (!snapshot->is_serializable)
             throw refusal("a serializable transaction cannot import a snapshot from a non-serializable transaction");
         // Its validation would need the commits since the snapshot, which are kept only for the exporter.
-        if (!session.read_only) throw refusal("a serializable transaction must be READ ONLY to import a snapshot");
-        if (session.deferrable) throw refusal("a snapshot-importing transaction must not be READ ONLY DEFERRABLE");
+        if (!session.modes.read_only)
+            throw refusal("a serializable transaction must be READ ONLY to import a snapshot");
+        if (session.modes.deferrable)
+            throw refusal("a snapshot-importing transaction must not be READ ONLY DEFERRABLE");
     }
     if (snapshot->database != session.database) throw refusal("cannot import a snapshot from a different database");
     session.await_group();
@@ -106,7 +108,7 @@ void use_snapshot(session_core& session, exported_snapshot const& snapshot) {
     session.take_first_snapshot();
     session.transaction()->adopt_snapshot(snapshot.view);
     session.adopt(snapshot.catalog);
-    session.statement_ran = true;
+    session.current.statement_ran = true;
 }
 
 }  // namespace phantomdb::sql

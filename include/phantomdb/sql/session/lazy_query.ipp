@@ -194,7 +194,7 @@ struct lazy_query::state final : result_sink {
         running.cancel = &session.cancel;
         running.wants_first_rows = true;
         exec::call_context const call{memory,        formats,          facts,          session.random,
-                                      session.clock, transaction_time, statement_time, &session.cancelled,
+                                      session.clock, transaction_time, statement_time, session.cancel_flag(),
                                       &session};
         row_block block;
         row_forwarder forwarder(*this, query->bound.columns, block);
@@ -207,7 +207,7 @@ struct lazy_query::state final : result_sink {
 
     void run_on_thread() {
         env::memory_gauge::begin_statement();  // once: the memory of all fetches counts together
-        cancellable const here(&session.cancelled);
+        cancellable const here(session.cancel_flag());
         run_own_operators();
     }
     void run_own_operators() {
@@ -259,7 +259,7 @@ struct lazy_query::state final : result_sink {
     // Copies, because rows inside the paused plan may point into them.
     format_settings formats = session.settings.active().formats;
     exec::session_facts const facts = session.call(memory).session;
-    std::int64_t const transaction_time = session.transaction_time, statement_time = session.running.time;
+    std::int64_t const transaction_time = session.current.start_time, statement_time = session.running.time;
     std::vector<value> parameters;
 
     consumer const* take = nullptr;  // of the running `advance`
@@ -273,7 +273,7 @@ struct lazy_query::state final : result_sink {
 lazy_query::lazy_query(session_core& session, std::shared_ptr<compiled_query const> query,
                        std::span<nullable_datum const> parameters)
     : state_(std::make_unique<state>(session, query)) {
-    session.statement_ran = true;
+    session.current.statement_ran = true;
     require_rights(session, *query);
     // A routine passes variables that the query does not read, and whose types it therefore does not know.
     state_->parameters.resize(parameters.size());

@@ -16,16 +16,16 @@ public:
                 schema::object_id index = 0)
         : session_(session) {
         std::lock_guard hold(session_.shared.sessions_mutex);
-        outer_ = session_.shared.work.extract(session_.number);
-        session_.shared.work[session_.number] = {.database = session_.options.database,
-                                                 .what = what,
-                                                 .table = table,
-                                                 .index = index,
-                                                 .role = session_.session_role};
+        outer_ = session_.shared.work.extract(session_.number());
+        session_.shared.work[session_.number()] = {.database = session_.options.database,
+                                                   .what = what,
+                                                   .table = table,
+                                                   .index = index,
+                                                   .role = session_.authorization.session_role};
     }
     ~work_report() {
         std::lock_guard hold(session_.shared.sessions_mutex);
-        session_.shared.work.erase(session_.number);
+        session_.shared.work.erase(session_.number());
         session_.shared.work.insert(std::move(outer_));
     }
     work_report(work_report const&) = delete;
@@ -35,7 +35,7 @@ public:
     void next_index(schema::object_id index) {
         counts_ = false;  // what is shown are the table's keys
         std::lock_guard hold(session_.shared.sessions_mutex);
-        maintenance_work& shown = session_.shared.work[session_.number];
+        maintenance_work& shown = session_.shared.work[session_.number()];
         if (shown.index != 0) ++shown.indexes_done;
         shown.index = index;
     }
@@ -45,7 +45,7 @@ public:
         session_.cancel.check();
         if (!counts_) return;
         std::lock_guard hold(session_.shared.sessions_mutex);
-        maintenance_work& shown = session_.shared.work[session_.number];
+        maintenance_work& shown = session_.shared.work[session_.number()];
         shown.done = done;
         shown.is_loading = is_loading;
         shown.total = std::max(done, total);
@@ -53,7 +53,7 @@ public:
     /// `more_bytes` counts from the previous call.
     void copied(std::uint64_t more_bytes, std::uint64_t rows, std::uint64_t excluded_rows) {
         std::lock_guard hold(session_.shared.sessions_mutex);
-        maintenance_work& shown = session_.shared.work[session_.number];
+        maintenance_work& shown = session_.shared.work[session_.number()];
         shown.bytes += more_bytes;
         shown.done = rows;
         shown.total = rows + excluded_rows;

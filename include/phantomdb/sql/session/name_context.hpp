@@ -19,6 +19,14 @@
 
 namespace phantomdb::sql {
 
+/// The roles from which a session's current role derives.
+struct session_authorization {
+    schema::object_id login_role = 0;
+    schema::object_id session_role = 0;  ///< SET SESSION AUTHORIZATION changes it.
+    std::string start_role = "none";     ///< RESET ROLE returns to it.
+    bool acts_as_definer = false;        ///< A SECURITY DEFINER routine, or code that acts like one, has set the role.
+};
+
 /// The database, roles and settings of a session, and the catalog of its transaction. The session's thread uses it.
 class name_context {
 public:
@@ -28,16 +36,11 @@ public:
     instance::shared_state& shared;
     session_options options;
     session_settings settings;
-    std::shared_ptr<configuration::snapshot const> configured;  ///< what `settings` were made from
     schema::object_id database = 0;
-    schema::object_id role = 0;                          ///< whose rights count: the session's own, or that of SET ROLE
-    schema::object_id session_role = 0, login_role = 0;  ///< of SET SESSION AUTHORIZATION, and before that
-    std::string start_role = "none";                     ///< what RESET ROLE goes back to
-    bool acts_as_definer = false;  ///< A SECURITY DEFINER routine, or code that acts like one, has set `role`.
-    std::shared_ptr<storage::spill_account> spill;  ///< It is null for a database in memory.
+    schema::object_id role = 0;  ///< whose rights count: the session's own, or that of SET ROLE
+    session_authorization authorization;
     exec::session_facts facts;
-    std::pair<std::uint64_t, std::uint64_t> schema_seen{};  ///< catalog and settings that `facts.schema` was found with
-    catalog_names objects;                                  ///< It prints and reads regclass and related types.
+    catalog_names objects;  ///< It prints and reads regclass and related types.
     temporary_objects temporary;
 
     /// Returns the session's own transaction context, or that of the typed transaction to which it is attached.
@@ -64,6 +67,16 @@ public:
     /// 42501 unless the session's role is a superuser.
     void require_superuser(std::string_view what) const;
 
+    /// Makes the next statement look up `facts.schema` again. A caller that sets `role` directly needs this.
+    void forget_current_schema() { schema_seen_ = {}; }
+    /// Applies the settings that limit memory and temporary files to the session's spill account.
+    void apply_spill_settings() {
+        if (auto const& now = settings.active(); spill_) {
+            spill_->configure(now.work_memory_kb, now.operator_memory_kb, now.temp_file_limit_kb,
+                              now.logged_temp_file_kb);
+        }
+    }
+
 protected:
     /// `core` is the session that this is a part of. It is not used during the construction.
     name_context(session_core& core, instance::shared_state& where, session_options wanted,
@@ -72,6 +85,9 @@ protected:
 
     void settle_roles();
 
+    std::shared_ptr<configuration::snapshot const> configured_;  // `settings` were made from it.
+    std::shared_ptr<storage::spill_account> spill_;  // It outlives the transaction, and is null without a directory.
+    std::pair<std::uint64_t, std::uint64_t> schema_seen_{};  // The catalog and settings versions of `facts.schema`.
     transaction_context own_context_;
     transaction_context* context_ = &own_context_;
     std::map<std::string, schema::object_id, std::less<>> roles_set_;  // by the names that the settings hold

@@ -82,20 +82,23 @@ bool name_context::may_use(schema::catalog const& now, schema::schema_descriptor
 // ---- roles ----
 
 void name_context::set_role(std::string_view setting, std::string_view name, session_settings::scope where) {
-    if (acts_as_definer)
+    if (authorization.acts_as_definer)
         throw error(errc::insufficient_privilege,
                     "cannot set parameter \"" + std::string(setting) + "\" within security-definer function");
     bool const is_session = setting == "session_authorization";
-    std::string const wanted(!name.empty() ? name : is_session ? std::string_view(options.user) : start_role);
+    std::string const wanted(!name.empty() ? name
+                             : is_session  ? std::string_view(options.user)
+                                           : authorization.start_role);
     if (is_session || wanted != "none") {
         auto const* const found = catalog().find_role(wanted);
         if (!found && !(is_session && name.empty()))
             throw error(errc::invalid_parameter_value, "role \"" + wanted + "\" does not exist");
-        schema::object_id const id = found ? found->id : login_role;
-        if (is_session && id != login_role && !sql::is_superuser(catalog(), login_role))
+        schema::object_id const id = found ? found->id : authorization.login_role;
+        if (is_session && id != authorization.login_role && !sql::is_superuser(catalog(), authorization.login_role))
             throw error(errc::insufficient_privilege,
                         "permission denied to set session authorization \"" + wanted + "\"");
-        if (!is_session && !sql::is_superuser(catalog(), session_role) && !belongs_to(catalog(), session_role, id))
+        if (!is_session && !sql::is_superuser(catalog(), authorization.session_role) &&
+            !belongs_to(catalog(), authorization.session_role, id))
             throw error(errc::insufficient_privilege, "permission denied to set role \"" + wanted + "\"");
         roles_set_[wanted] = id;
     }
@@ -108,7 +111,7 @@ void name_context::settle_roles() {
     facts.session_user = settings.raw("session_authorization");
     std::string const acting = settings.raw("role");
     facts.user = acting == "none" ? facts.session_user : acting;
-    session_role = roles_set_.at(facts.session_user);
+    authorization.session_role = roles_set_.at(facts.session_user);
     role = roles_set_.at(facts.user);
     settings.set_internal("is_superuser", is_superuser() ? "on" : "off");
 }

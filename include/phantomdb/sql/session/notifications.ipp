@@ -13,7 +13,8 @@ notification_hub& session_notifications::hub() const { return session_.shared.no
 // ---- within a transaction ----
 
 void session_notifications::listen(std::string_view channel) {
-    if (session_.follows) throw session_.refuse_writing("cannot execute LISTEN on a node that is not the leader");
+    if (session_.routing().follows)
+        throw session_.refuse_writing("cannot execute LISTEN on a node that is not the leader");
     requests_.push_back({verb::listen, std::string(channel), {}});
 }
 
@@ -23,7 +24,8 @@ void session_notifications::unlisten(std::string_view channel) {
 }
 
 void session_notifications::notify(std::string_view channel, std::string_view payload) {
-    if (session_.follows) throw session_.refuse_writing("cannot execute NOTIFY on a node that is not the leader");
+    if (session_.routing().follows)
+        throw session_.refuse_writing("cannot execute NOTIFY on a node that is not the leader");
     check_notification(channel, payload);
     if (!requests_.empty()) {  // a trigger may say the same for each of many rows
         request const& last = requests_.back();
@@ -47,7 +49,7 @@ void session_notifications::write_notices() {
         if (one.what != verb::notify || !sent.emplace(one.channel, one.payload).second) continue;
         std::string key = mvcc::notice_prefix(mvcc::notice_kind::notification);
         schema::append_id(key, session_.database);
-        schema::append_id(key, static_cast<std::uint32_t>(session_.number));
+        schema::append_id(key, static_cast<std::uint32_t>(session_.number()));
         schema::append_id(key, static_cast<std::uint32_t>(sent.size()));  // a batch is in the order of its keys
         session_.transaction()->set_read_only(false);
         session_.transaction()->erase(key + one.channel + '\0' + one.payload);
@@ -150,7 +152,7 @@ void session_notifications::publish() {
         auto const entry = hub().listeners_.find({session_.database, one.channel});
         if (entry == hub().listeners_.end() || !sent.emplace(one.channel, one.payload).second) continue;
         auto const message =
-            std::make_shared<notification const>(notification{session_.number, one.channel, one.payload});
+            std::make_shared<notification const>(notification{session_.number(), one.channel, one.payload});
         for (session_notifications* const listener : entry->second) listener->receive(message, ticket_);
     }
 }

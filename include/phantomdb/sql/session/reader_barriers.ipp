@@ -67,7 +67,7 @@ void reader_barriers::await(session_core& session,
     for (schema::object_id table : stored) {
         if (passes_lock(test, barrier_lock_key(table), key_share, mvcc::lock_wait::skip)) continue;
         // Deadlock detection and pg_locks know the session by its own transaction.
-        passes_lock(session.follows ? test : *session.transaction(), exec::table_lock_key(table), key_share,
+        passes_lock(session.routing().follows ? test : *session.transaction(), exec::table_lock_key(table), key_share,
                     mvcc::lock_wait::block);
     }
     test.commit();

@@ -3,13 +3,17 @@
 
 #include <phantomdb/mvcc/interrupt.hpp>
 #include <phantomdb/sql/session/name_context.hpp>
+#include <phantomdb/sql/session/routine_state.hpp>
+#include <phantomdb/sql/session/statement_context.hpp>
+#include <phantomdb/sql/session/transaction_parts.hpp>
 #include <phantomdb/table/definition_locks.hpp>
 #include <phantomdb/table/writer.hpp>
 
 #include <cstdint>
 #include <functional>
-#include <map>
+#include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,37 +22,45 @@ namespace phantomdb::sql {
 
 class dependency_index;
 
-enum class block_state : std::uint8_t { idle, implicit, block, failed };
+namespace debug {
+class debugger;
+}  // namespace debug
 
-/// Adds the transaction to a session's names: its modes, its schema changes, and its notices to the client. The
-/// session's thread uses it.
+/// Where a session's results and notices go. Each call of `session` sets the sink for its duration.
+struct session_output {
+    result_sink* sink = nullptr;
+    std::vector<notice>* kept_notices = nullptr;  ///< It collects the notices of DDL that may still be repeated.
+};
+
+/// A session's side of `phantom.debug`. The code in sql/debug/ changes it.
+struct session_debugging {
+    std::shared_ptr<debug::debugger> debugger;  ///< The last one that the session has started, or null.
+    bool is_debugged = false;                   ///< The session runs the statement of another session's debugger.
+};
+
+/// Adds the transaction and the running statement to a session's names. The session's thread uses it.
 class session_context : public name_context {
 public:
-    /// Returns the whole session, for the code that runs queries or routines, or shows the client's statements.
+    /// Returns the whole session, for the code that runs statements or routines, or shows the client's objects.
     session_core& core() const { return core_; }
 
-    std::int32_t number = 0;
-    std::function<std::int64_t()> clock;
+    std::function<std::int64_t()> const clock;
     mvcc::interrupt cancel;
     std::shared_ptr<dependency_index const> dependencies;  ///< It is null until the session reads `pg_depend` by a key.
+    transaction_modes modes;
+    current_transaction current;
+    exec::layout_cache layouts;
+    session_output output;
+    session_debugging debugging;
+    statement_context running;
+    pl::session_state routines;
+
+    /// Returns the result of `pg_backend_pid`.
+    std::int32_t number() const { return number_; }
 
     // ---- the transaction ----
 
-    block_state block = block_state::idle;
-    bool read_only = false;
-    bool follows = false;              ///< this node did not take writes when the transaction began
-    bool has_led = false;              ///< it led when an earlier one began
-    bool serves = false;               ///< the transaction writes through the leader where this node does not lead
-    bool outlives_leadership = false;  ///< it began with phantomdb.on_follower = serve
-    bool shows_standby = false;        ///< `in_hot_standby` is on
-    bool serves_by_default = false;    ///< `phantomdb.on_follower` is `serve`, and nobody has set it
-    bool deferrable = false;
-    mvcc::isolation level = mvcc::isolation::read_committed;
-    std::string_view level_name = "read committed";  ///< as it was asked for: "read uncommitted" is the same level
-    bool statement_ran = false;                      ///< a query has seen the snapshot: the level is fixed
-    std::vector<schema::object_id> unfinished;  ///< indexes with entries that were committed ahead (index_build.hpp)
-    std::map<schema::object_id, table_changes> changed;  ///< by the running transaction
-
+    cluster_routing const& routing() const { return routing_; }
     /// It is empty until the first statement that needs it.
     std::optional<exec::sql_transaction>& transaction() const { return context_->transaction; }
     /// Whether the session works in the transaction of a program (`session::attach`).
@@ -82,16 +94,18 @@ public:
 
     // ---- rows ----
 
-    exec::layout_cache layouts;
     exec::writer_surroundings writing() { return writing(*transaction()); }
     exec::writer_surroundings writing(exec::sql_transaction& in);
+    using row_visitor = std::function<void(std::span<nullable_datum const>)>;
+    /// Runs a query for DDL that checks or rewrites a table, so no policy hides a row. The columns are converted to the
+    /// types of `assigned_to`, if any, as INSERT would. `prepared_statement` describes `is_definition`.
+    void query_all_rows(std::string const& text, row_visitor const& row, std::vector<sql_type> assigned_to = {},
+                        bool is_definition = false);
 
     // ---- notices ----
 
-    result_sink* sink = nullptr;  ///< of the running call
     void note(severity how, sqlstate code, std::string message, std::string detail = {}, std::string hint = {});
     void note(notice said);
-    std::vector<notice>* kept_notices = nullptr;  ///< where they go while it is open whether what they tell will stay
 
 protected:
     session_context(session_core& core, instance::shared_state& where, session_options wanted);
@@ -99,6 +113,9 @@ protected:
 
     /// Returns `serialization_failure`, after which clients run the transaction again.
     static error stopped_leading();
+
+    std::int32_t number_ = 0;
+    cluster_routing routing_;
 
 private:
     session_core& core_;

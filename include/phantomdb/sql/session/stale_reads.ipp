@@ -51,7 +51,7 @@ bool read_own_replica(session_core& session, compiled_query const& query) {
         return part.kind == query::expression_kind::call &&
                signature_of(part.function).changes() == volatility::volatile_;
     };
-    if (!session.settings.active().reads_locally || session.level != mvcc::isolation::read_committed ||
+    if (!session.settings.active().reads_locally || session.modes.level != mvcc::isolation::read_committed ||
         !query.bound.calls.empty() || reads_feeds(query) ||
         std::ranges::any_of(query.bound.query.view().expressions, may_read_more))
         return false;
@@ -83,7 +83,7 @@ void allow_stale_rows(session_context const& session, exec::sql_view const& view
 }
 
 void see_stale_catalog(session_core& session) {
-    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
+    bool const keeps_snapshot = session.modes.level != mvcc::isolation::read_committed;
     compiled_query const reads_nothing{};
     if (keeps_snapshot && take_stale_snapshot(session, reads_nothing)) return;
     session.await_group();
@@ -92,8 +92,9 @@ void see_stale_catalog(session_core& session) {
 
 bool take_stale_snapshot(session_core& session, compiled_query const& query) {
     exec::sql_transaction& transaction = *session.transaction();
-    bool const keeps_snapshot = session.level != mvcc::isolation::read_committed;
-    if ((keeps_snapshot && session.statement_ran) || transaction.locks() > 0 || transaction.has_writes()) return false;
+    bool const keeps_snapshot = session.modes.level != mvcc::isolation::read_committed;
+    if ((keeps_snapshot && session.current.statement_ran) || transaction.locks() > 0 || transaction.has_writes())
+        return false;
     cluster::group_snapshot const* const earlier = cluster::group_snapshot::of(transaction.snapshot());
     if (earlier == nullptr) return false;
     cluster::group_node& node = earlier->node();

@@ -5,14 +5,14 @@
 namespace phantomdb::sql {
 
 std::string transaction_id_of(session_core& session) {
-    if (!session.transaction_mark.empty()) return session.transaction_mark;
-    if (session.read_only) throw session.refuse_writing("cannot name a transaction that is read-only");
-    session.transaction_mark = new_outcome_id(*session.shared.shard, *session.transaction(), session.clock());
-    return session.transaction_mark;
+    if (!session.current.outcome_id.empty()) return session.current.outcome_id;
+    if (session.modes.read_only) throw session.refuse_writing("cannot name a transaction that is read-only");
+    session.current.outcome_id = new_outcome_id(*session.shared.shard, *session.transaction(), session.clock());
+    return session.current.outcome_id;
 }
 
 void record_outcome(session_core& session) {
-    if (!session.transaction_mark.empty()) write_outcome(*session.transaction(), session.transaction_mark);
+    if (!session.current.outcome_id.empty()) write_outcome(*session.transaction(), session.current.outcome_id);
 }
 
 std::optional<std::string> transaction_status_of(session_core& session, std::string_view id) {

@@ -19,7 +19,7 @@ namespace {
 class goal_change {
 public:
     explicit goal_change(session_core& session) : session_(session) {
-        if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
+        if (session.modes.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
         session.transaction()->lock(goals_key());
         goals = read_goals(session.transaction()->latest_view());
     }

@@ -131,9 +131,9 @@ void start_cluster(session_core& session, std::string_view address) {
                     "only phantomd can start a cluster while it runs, and not with --faults")
             .with_hint("Open the directory with a node id and peers.");
     }
-    if (session.block == block_state::block)
+    if (session.current.block == block_state::block)
         throw error(errc::active_sql_transaction, "phantom.start_cluster cannot run inside a transaction block");
-    if (session.read_only) throw session.refuse_writing("cannot start a cluster in a read-only transaction");
+    if (session.modes.read_only) throw session.refuse_writing("cannot start a cluster in a read-only transaction");
     session.shared.starter->start(session.shared, address);
 }
 

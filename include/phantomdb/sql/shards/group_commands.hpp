@@ -13,10 +13,11 @@
 
 namespace phantomdb::sql {
 
+class session_context;
 class session_core;
 
 /// Returns the newest map, with the transaction's own changes.
-std::shared_ptr<cluster::group_map const> own_group_map(session_core& session);
+std::shared_ptr<cluster::group_map const> own_group_map(session_context const& session);
 
 /// Cuts all shards of the range that has `key`, and returns the key's shard. The key has `columns` values.
 std::uint64_t split_group_shard(session_core& session, stored_object const& object, std::string const& key,

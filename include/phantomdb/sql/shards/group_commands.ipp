@@ -39,7 +39,7 @@ public:
     }
 
     static void require_writes(session_core& session) {
-        if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
+        if (session.modes.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
     }
 
     /// It lacks the changes that this object has made.
@@ -104,7 +104,7 @@ void require_no_prepared_groups(session_core& session) {
 
 }  // namespace
 
-std::shared_ptr<cluster::group_map const> own_group_map(session_core& session) {
+std::shared_ptr<cluster::group_map const> own_group_map(session_context const& session) {
     cluster::group_node const& groups = session.shared.replicated->groups();
     if (!groups.is_active()) return std::make_shared<cluster::group_map const>();
     auto committed = groups.map();

@@ -29,7 +29,7 @@ public:
           root_(root),
           node_(rows.session.shared.replicated->groups()),
           groups_(rows.session.shared),
-          map_(own_group_map(rows.session.core())) {
+          map_(own_group_map(rows.session)) {
         if (!map_->objects().empty()) objects_ = stored_objects(rows.catalog);
         for (auto const& [id, rule] : map_->objects()) {
             if (objects_.contains(id) || id == schema::sagas_id) members_[rule.family].push_back(id);

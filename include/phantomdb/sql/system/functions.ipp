@@ -41,7 +41,7 @@ public:
     exec::taken_numbers& numbers() const override { return session_.numbers_taken; }
     std::mutex& backup_mutex() const override { return session_.shared.backup_mutex; }
     void require_writing(char const* refusal) const override {
-        if (session_.read_only) throw session_.refuse_writing(refusal);
+        if (session_.modes.read_only) throw session_.refuse_writing(refusal);
     }
     void check_interrupts() const override { session_.cancel.check(); }
 
@@ -58,7 +58,7 @@ public:
             case function_id::nextval:
             case function_id::nextval_oid: {
                 nullable_datum const next = common_answer(which);
-                session_.took_number = true;
+                session_.current.took_number = true;
                 return next;
             }
             case function_id::set_config: return set_config();
@@ -107,11 +107,11 @@ public:
             case function_id::password_salt: return made(new_password_salt(text(0), 0));
             case function_id::password_salt_rounds: return made(new_password_salt(text(0), integer(1)));
 
-            case function_id::pg_backend_pid: return number(session_.number);
+            case function_id::pg_backend_pid: return number(session_.number());
             case function_id::pg_cancel_backend: return interrupt(mvcc::interrupt_reason::user_request);
             case function_id::pg_terminate_backend: return terminate_backend(arguments_.size() > 1 ? integer(1) : 0);
 
-            case function_id::pg_is_in_recovery: return boolean(session_.shows_standby);
+            case function_id::pg_is_in_recovery: return boolean(session_.routing().shows_standby);
 
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_ADVISORY_FUNCTIONS(X)
@@ -302,9 +302,9 @@ private:
     /// The snapshot shows all that was acknowledged before this time.
     nullable_datum read_time() const {
         if (session_.shared.replica && session_.settings.active().reads_locally) return {};
-        bool const keeps_snapshot = session_.level != mvcc::isolation::read_committed;
-        return number((keeps_snapshot ? session_.transaction_time : session_.running.time) -
-                      session_.staleness.count());
+        bool const keeps_snapshot = session_.modes.level != mvcc::isolation::read_committed;
+        return number((keeps_snapshot ? session_.current.start_time : session_.running.time) -
+                      session_.routing().staleness.count());
     }
 
     raft::node_id node(std::size_t i) const {
@@ -334,11 +334,11 @@ private:
     mvcc::lock_table& lock_table() const override { return session_.shared.shard->locks(); }
     std::uint64_t new_lock_owner() const override {
         auto const serial = static_cast<std::uint32_t>(session_.shared.advisory_owner.fetch_add(1));
-        return monitor::session_lock_owner(session_.number, serial);
+        return monitor::session_lock_owner(session_.number(), serial);
     }
     /// The leader uses a link too, because only a link tells the session when the lock is lost.
     std::unique_ptr<mvcc::leader_link> new_link(std::uint64_t owner) const override {
-        if (!session_.serves) return nullptr;
+        if (!session_.routing().serves) return nullptr;
         auto link = session_.shared.shard->link_to_leader();
         link->patience = std::chrono::milliseconds(session_.settings.active().cluster_timeout_ms);
         link->watch(session_.advisory_loss, owner);

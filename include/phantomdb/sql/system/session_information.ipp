@@ -15,7 +15,7 @@ namespace {
 /// Every transaction has an ID. As in PostgreSQL, it counts as assigned once the transaction writes or requests it.
 nullable_datum assigned_transaction_id(session_core& session) {
     auto const& transaction = *session.transaction();
-    if (session.shown_transaction == 0 && !transaction.has_writes() && !transaction.has_late_writes()) return {};
+    if (session.current.shown_id == 0 && !transaction.has_writes() && !transaction.has_late_writes()) return {};
     return datum{session.show_transaction_id()};
 }
 

@@ -48,7 +48,7 @@ inline void fill_db_role_setting(system_rows& rows) {
 inline void fill_cursors(system_rows& rows) {
     for (auto const& [name, one] : rows.session.core().client.portals) {
         rows.add(name, one->statement->text(), one->hold, one->binary, one->scrollable,
-                 one->created_at != 0 ? one->created_at : rows.session.core().running.time);
+                 one->created_at != 0 ? one->created_at : rows.session.running.time);
     }
 }
 

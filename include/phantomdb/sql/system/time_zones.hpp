@@ -29,7 +29,7 @@ inline void fill_timezone_names(system_rows& rows) {
         if (name == "posix" || name == "right") entry.disable_recursion_pending();
         time_zone const* const zone = find_named_time_zone(name);
         if (zone == nullptr) continue;
-        zone_offset const offset = zone->at_instant(rows.session.core().transaction_time);
+        zone_offset const offset = zone->at_instant(rows.session.current.start_time);
         rows.add(name, offset.abbreviation, utc_offset_of(offset), offset.is_daylight_saving);
     }
 }
@@ -43,7 +43,7 @@ inline void fill_timezone_abbreviations(system_rows& rows) {
         if (!abbreviation.zone.empty() && find_named_time_zone(abbreviation.zone) == nullptr) continue;
         std::string const text(abbreviation.text);
         zone_offset const offset = phantomdb::detail::zone_of_abbreviation(abbreviation, &find_named_time_zone)
-                                       .at_instant(rows.session.core().transaction_time);
+                                       .at_instant(rows.session.current.start_time);
         rows.add(boost::algorithm::to_upper_copy(text), utc_offset_of(offset),
                  offset.is_daylight_saving || daylight_saving.find(" " + text + " ") != std::string_view::npos);
     }

@@ -21,7 +21,7 @@ inline error unconverted_shards() {
 }
 
 inline void reset_lost_legacy_shard(session_core& session, std::uint64_t number) {
-    if (session.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
+    if (session.modes.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
     cluster::legacy_map_editor(*session.transaction()).reset_lost(number, session.shared.replica->id());
 }
 
