@@ -1,6 +1,7 @@
 /// @file Defines `usage_statistics`: what all sessions have counted since the instance was opened. Behind pg_stat_*.
 #pragma once
 
+#include <phantomdb/sql/table_changes.hpp>
 #include <phantomdb/table/relation_usage.hpp>
 
 #include <algorithm>
@@ -21,14 +22,6 @@ struct relation_statistics : exec::relation_usage {
     std::uint64_t replaced = 0;  ///< rows updated or deleted by commits since the last checkpoint, VACUUM or TRUNCATE
     std::uint64_t checkpoints = 0;  ///< that there had been when the last of them was counted
     std::uint64_t truncated = 0;    ///< of what the engine counts as buried, so much a TRUNCATE has erased
-};
-
-/// What a transaction has done to a table, since it truncated it where it did.
-struct table_changes {
-    bool truncated = false;
-    std::uint64_t inserted = 0;  ///< rows; only counted where it was truncated
-    std::uint64_t replaced = 0;  ///< rows updated or deleted
-    std::uint64_t buried = 0;    ///< what the engine of a truncated table counts so once the commit is done
 };
 
 /// Of one database.

@@ -8,6 +8,7 @@
 
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/exec/vector/any_operator.hpp>
+#include <phantomdb/sql/session/plan_observer.hpp>
 #include <phantomdb/sql/session/statement_text.hpp>
 
 #include <atomic>
@@ -51,16 +52,6 @@ struct session_status {
 struct plan_progress {
     std::shared_ptr<compiled_query const> query;    ///< null: none
     std::vector<exec::operator_counters> counters;  ///< by plan node, without times
-};
-
-/// The profiler or the debugger.
-class plan_observer : public exec::operator_observer {
-public:
-    /// Before the first operator runs. Again, perhaps with another plan, when the statement starts over.
-    virtual void begin_plan(std::shared_ptr<compiled_query const> const& query) = 0;
-
-protected:
-    ~plan_observer() = default;
 };
 
 statement_kind classify(prepared_statement const& statement);
