@@ -6,6 +6,7 @@
 #include <phantomdb/database/transaction_companion.hpp>
 #include <phantomdb/database/untyped_work.hpp>
 #include <phantomdb/database/work_stopper.hpp>
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/rule_services.hpp>
 #include <phantomdb/instance/transaction_context.hpp>
 #include <phantomdb/table/writer.hpp>
@@ -26,7 +27,7 @@ struct untyped_work::engine final : exec::index_routines {
         : from(std::move(directory)),
           binding(std::move(program)),
           bound(std::move(schema)),
-          context(from->parts(), std::move(newest)),
+          context(from->parts(), *from->parts().catalog, std::move(newest)),
           transaction(context.transaction.emplace(std::move(begun))),
           began(from->parts().clock()) {}
     engine(engine const&) = delete;

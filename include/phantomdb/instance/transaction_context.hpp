@@ -1,7 +1,7 @@
 /// @file Defines `transaction_context`, the state of one running transaction. Private to the library.
 #pragma once
 
-#include <phantomdb/instance/directory_engine.hpp>
+#include <phantomdb/instance/data_directory.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/table/constraints/constraint_checks.hpp>
 #include <phantomdb/table/sequences.hpp>
@@ -37,8 +37,9 @@ public:
         exec::constraint_checks::modes constraints{};
     };
 
-    transaction_context(data_directory::engine& directory, exec::stored_catalog::shared newest)
-        : catalog(std::move(newest)), directory_(directory) {}
+    /// `stored` is the catalog of `directory`.
+    transaction_context(data_directory::engine& directory, exec::stored_catalog& stored, exec::stored_catalog::shared newest)
+        : catalog(std::move(newest)), directory_(directory), stored_(stored) {}
     transaction_context(transaction_context const&) = delete;
     transaction_context& operator=(transaction_context const&) = delete;
 
@@ -64,12 +65,12 @@ public:
     /// Returns the catalog with the changes of the running DDL statement.
     schema::catalog const& edited_catalog() const { return edit ? edit->now() : *catalog; }
     /// Whether another transaction has committed DDL since `catalog` was taken.
-    bool has_outdated_catalog() const { return directory_.catalog->settled_version() != committed_catalog().version(); }
+    bool has_outdated_catalog() const { return stored_.settled_version() != committed_catalog().version(); }
     /// Takes a new snapshot for a READ COMMITTED statement. Returns the catalog that goes with it, which the caller
     /// stores in `catalog`, or null if that is still current. Throws `exec::definitions_moved` during an edit.
     exec::stored_catalog::shared refresh_snapshot() {
         auto const refresh = [this] { transaction->refresh_snapshot(); };
-        return directory_.catalog->is_still(committed_catalog().version(), refresh) ? nullptr : take_newest_catalog();
+        return stored_.is_still(committed_catalog().version(), refresh) ? nullptr : take_newest_catalog();
     }
     /// Throws `serialization_failure` if another transaction has changed the table since `catalog` was taken.
     void require_unchanged(schema::table_descriptor const& table) const;
@@ -119,6 +120,7 @@ private:
     void leave_leaders_counters() noexcept;
 
     data_directory::engine& directory_;
+    exec::stored_catalog& stored_;
     boost::container::small_vector<schema::object_id, 4> written_;
     bool defers_locks_ = false;  // No DDL was possible at the first write, so `written_` is not locked yet.
 };

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/instance/transaction_context.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
@@ -17,12 +18,12 @@ namespace phantomdb {
 exec::stored_catalog::shared transaction_context::take_newest_catalog() {
     // An open edit is a copy of the older catalog. Committing it would undo the DDL of other transactions.
     if (edit) throw exec::definitions_moved();
-    return directory_.catalog->pair_with_snapshot(catalog, defined, [this] { transaction->refresh_snapshot(); });
+    return stored_.pair_with_snapshot(catalog, defined, [this] { transaction->refresh_snapshot(); });
 }
 
 void transaction_context::require_unchanged(schema::table_descriptor const& table) const {
     bool const is_own = defined.objects.contains({schema::record_kind::table, table.id});
-    if (!is_own && directory_.catalog->current()->table(table.id).get() != &table) refuse_changed_table(table.name);
+    if (!is_own && stored_.current()->table(table.id).get() != &table) refuse_changed_table(table.name);
 }
 
 void transaction_context::refuse_changed_table(std::string const& name) {
@@ -69,7 +70,7 @@ void transaction_context::lock_for_definition(schema::object_id table) {
     // The transactions that held the lock have committed rows that must be seen, and perhaps DDL too.
     auto const refresh = [&] { transaction->refresh_snapshot(); };
     if (!edit) return refresh();
-    if (directory_.catalog->pair_with_snapshot(nullptr, refresh)->version() != committed_catalog().version())
+    if (stored_.pair_with_snapshot(nullptr, refresh)->version() != committed_catalog().version())
         throw exec::definitions_moved();
 }
 
@@ -137,7 +138,7 @@ void transaction_context::commit() {
         if (!directory_.definitions_can_change.load()) return static_cast<void>(transaction->commit());
     }
     take_deferred_locks();
-    if (defined) directory_.catalog->commit(*transaction, catalog, defined);
+    if (defined) stored_.commit(*transaction, catalog, defined);
     else transaction->commit();
 }
 

@@ -253,7 +253,7 @@ void connection::identify_client(startup_message const& message) {
     if (std::ranges::none_of(message.parameters, [](auto const& entry) { return entry.first == ticket_parameter; }))
         return;
 
-    auto described = context_.store.shared().tickets.redeem(message.parameter(ticket_parameter));
+    auto described = context_.store.shared().tickets->redeem(message.parameter(ticket_parameter));
     if (!described || described->user != client_.user || described->database != client_.database)
         throw error(errc::invalid_authorization, "the ticket of a forwarded connection is not valid")
             .with_hint("Connect again.");

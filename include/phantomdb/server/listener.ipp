@@ -11,6 +11,7 @@
 #include <phantomdb/server/loopback.hpp>
 #include <phantomdb/sql/follower_sessions.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/reload_listeners.hpp>
 #include <phantomdb/sql/tls_settings.hpp>
 
 #include <boost/asio/io_context.hpp>
@@ -79,12 +80,12 @@ struct listener::state {
 
     void load_certificates() const {
         options.tls->reload(sql::client_tls_policy(context.store.shared().configuration));
-        context.store.shared().tickets.note_certificate(options.tls->fingerprint());
+        context.store.shared().tickets->note_certificate(options.tls->fingerprint());
     }
 
     void follow_certificates() {
         load_certificates();
-        reloading = context.store.shared().reloads.add([this] {
+        reloading = context.store.shared().reloads->add([this] {
             try {
                 load_certificates();
             } catch (error const& failure) {

@@ -4,10 +4,12 @@
 #include <phantomdb/env/machine_memory.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/paths.hpp>
+#include <phantomdb/env/worker_pool.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/mvcc/store_services.hpp>
+#include <phantomdb/sql/access/client_identity.hpp>
 #include <phantomdb/sql/backups/archives.hpp>
 #include <phantomdb/sql/backups/service.hpp>
 #include <phantomdb/sql/define/expression_code.hpp>
@@ -16,14 +18,23 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/moments.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
+#include <phantomdb/sql/reload_listeners.hpp>
 #include <phantomdb/sql/replica_node.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/exported_snapshots.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/reader_barriers.hpp>
+#include <phantomdb/sql/session/slot_registry.hpp>
 #include <phantomdb/sql/shards/founding.hpp>
+#include <phantomdb/sql/statement_timer.hpp>
+#include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/system/tables.hpp>
 #include <phantomdb/sql/tls_settings.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 #include <phantomdb/storage/spill/memory_budget.hpp>
+#include <phantomdb/table/reservations/reservation_ledger.hpp>
 
 #include <random>
 #include <set>
@@ -128,6 +139,8 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       given(settings_of(options)),
       configuration(directory, given),
       monitored(std::make_unique<monitor::records>(directory)),
+      tickets(std::make_unique<access::login_tickets>()),
+      reloads(std::make_unique<reload_listeners>()),
       replica(replica_of(directory, options)),
       closes{engine, engine.shard == nullptr},
       shard(open_shard(std::move(directory), options)),
@@ -135,7 +148,17 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       starter(options.starter),
       catalog(open_catalog(options)),
       numbers(engine.numbers),
-      sequences(*engine.sequences) {
+      sequences(*engine.sequences),
+      reservations(std::make_unique<exec::reservation_ledger>()),
+      workers(std::make_unique<env::worker_pool>()),
+      timer(std::make_unique<statement_timer>()),
+      usage(std::make_unique<usage_statistics>()),
+      statistics(std::make_unique<table_statistics>()),
+      notifications(std::make_unique<notification_hub>()),
+      slots(std::make_unique<slot_registry>()),
+      origins(std::make_unique<slot_registry>()),
+      exports(std::make_unique<snapshot_registry>()),
+      barriers(std::make_unique<reader_barriers>(shard->changes())) {
     using namespace std::chrono;
     constexpr std::int64_t from_1970_to_2000 = 946'684'800'000'000;
     limit_memory(configuration, *shard);
@@ -309,7 +332,7 @@ instance::shared_state::~shared_state() {
 
 bool instance::shared_state::reload() {
     bool const is_valid = configuration.reload();
-    reloads.notify();  // Rules and certificates have files of their own.
+    reloads->notify();  // Rules and certificates have files of their own.
     if (replica) replica->reload_tls(node_tls_policy(configuration));
     if (!is_valid) return false;
     reloaded_at = monitor::moment_now();

@@ -2,21 +2,10 @@
 #pragma once
 
 #include <phantomdb/base/late_pointer.hpp>
-#include <phantomdb/env/worker_pool.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
-#include <phantomdb/sql/access/client_identity.hpp>
 #include <phantomdb/sql/instance.hpp>
-#include <phantomdb/sql/reload_listeners.hpp>
-#include <phantomdb/sql/session/exported_snapshots.hpp>
-#include <phantomdb/sql/session/notifications.hpp>
-#include <phantomdb/sql/session/reader_barriers.hpp>
-#include <phantomdb/sql/session/slot_registry.hpp>
-#include <phantomdb/sql/statement_timer.hpp>
-#include <phantomdb/sql/statistics/table_statistics.hpp>
-#include <phantomdb/sql/usage_statistics.hpp>
-#include <phantomdb/table/reservations/reservation_ledger.hpp>
 #include <phantomdb/table/row_numbers.hpp>
 #include <phantomdb/table/sequences.hpp>
 #include <phantomdb/table/stored_catalog.hpp>
@@ -31,13 +20,33 @@
 #include <set>
 #include <string>
 
+namespace phantomdb::env {
+class worker_pool;
+}  // namespace phantomdb::env
+
+namespace phantomdb::exec {
+class reservation_ledger;
+}  // namespace phantomdb::exec
+
 namespace phantomdb::sql {
 
+class notification_hub;
+class reader_barriers;
+class reload_listeners;
 class retrying_task;
 class replicated_instance;
 class saga_service;
 class session;
 class session_core;
+class slot_registry;
+class statement_timer;
+class table_statistics;
+class usage_statistics;
+struct snapshot_registry;
+
+namespace access {
+class login_tickets;
+}  // namespace access
 
 namespace backups {
 class service;
@@ -82,6 +91,9 @@ struct maintenance_work {
 };
 
 /// Lives in the engine that it refers to, and ends before the shard does.
+///
+/// Each feature's state is behind a pointer to a declared type, so only the feature's users include its header. The
+/// constant `unique_ptr`s are never null.
 struct instance::shared_state {
     /// Puts into `opened` what is missing there: all of it, or nothing where typed databases were first.
     shared_state(data_directory::engine& opened, std::string directory, instance_options const& options);
@@ -91,8 +103,8 @@ struct instance::shared_state {
     std::map<std::string, std::string> given;     ///< settings of who opened it, by name
     sql::configuration configuration;             ///< before what is opened by it
     std::unique_ptr<monitor::records> monitored;  ///< before the replica and the shard, which report to it
-    access::login_tickets tickets;
-    reload_listeners reloads;
+    std::unique_ptr<access::login_tickets> const tickets;
+    std::unique_ptr<reload_listeners> const reloads;
     late_pointer<cluster::replica> replica;  ///< null while the log is this machine's
     /// Where opening fails half-way, the shard ends before the replica, which may have its log.
     struct closing {
@@ -108,15 +120,15 @@ struct instance::shared_state {
     exec::stored_catalog& catalog;
     exec::row_numbers& numbers;
     exec::sequence_states& sequences;
-    exec::reservation_ledger reservations;
-    env::worker_pool workers;
-    statement_timer timer;
-    usage_statistics usage;
-    table_statistics statistics;
-    notification_hub notifications;
-    slot_registry replication_slots;
-    slot_registry origins;  ///< It has the holders of replication origins, by their keys.
-    snapshot_registry exports;
+    std::unique_ptr<exec::reservation_ledger> const reservations;
+    std::unique_ptr<env::worker_pool> const workers;
+    std::unique_ptr<statement_timer> const timer;
+    std::unique_ptr<usage_statistics> const usage;
+    std::unique_ptr<table_statistics> const statistics;
+    std::unique_ptr<notification_hub> const notifications;
+    std::unique_ptr<slot_registry> const replication_slots;
+    std::unique_ptr<slot_registry> const origins;  ///< It has the holders of replication origins, by their keys.
+    std::unique_ptr<snapshot_registry> const exports;
     std::shared_ptr<saga_service> sagas;  ///< ends first: its workers have sessions
     std::atomic<std::uint64_t> advisory_owner{1};
 
@@ -133,7 +145,7 @@ struct instance::shared_state {
     std::mutex backup_mutex;                   ///< held by the session that writes a backup
     std::int64_t opened_at = 0;                ///< µs since 2000-01-01 UTC
     std::atomic<std::int64_t> reloaded_at{0};  ///< It is 0 until the configuration is read a second time.
-    reader_barriers barriers{shard->changes()};
+    std::unique_ptr<reader_barriers> const barriers;
     std::shared_ptr<backups::service> backup_service;  ///< It is null unless the archive is a repository.
     std::shared_ptr<retrying_task>
         key_rotation;  ///< It finishes a rotation of the data keys that a stop has interrupted.

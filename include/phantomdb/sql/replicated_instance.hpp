@@ -15,7 +15,9 @@
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
+#include <phantomdb/sql/access/client_identity.hpp>
 #include <phantomdb/sql/leader_duties.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/shards/balancer.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/shards/group_requests.hpp>
@@ -63,7 +65,7 @@ public:
         archiver_ = log_archive::group_archiver::open(node_archive_of(shared), replica_,
                                                       replica_host_settings_of(shared).shard.on_background_event);
         groups().serve(cluster::group_request_kind::login,
-                       [&shared](auto&, std::string_view body, auto) { return shared.tickets.issue(body); });
+                       [&shared](auto&, std::string_view body, auto) { return shared.tickets->issue(body); });
         if (archiver_) archive_floor_ = archiver_->attach(cluster::root_group, shard_);
         cluster::serve_pieces(groups(), [this](auto const&... asked) { return answer_piece(asked...); });
     }
@@ -132,7 +134,7 @@ public:
     void apply(std::span<storage::logged_batch const> batches) override {
         shard_.apply_log(batches);
         groups().root().applied(batches);
-        if (ready_.load(std::memory_order_acquire)) shared_.notifications.deliver(batches);
+        if (ready_.load(std::memory_order_acquire)) shared_.notifications->deliver(batches);
     }
     void begin_epoch() override {
         shard_.begin_epoch();
@@ -146,7 +148,7 @@ public:
     void install(std::string const& file, storage::lsn_type lsn) override {
         shard_.install_image(file, lsn);
         groups().root().installed();
-        if (ready_.load(std::memory_order_acquire)) shared_.notifications.end_listeners();
+        if (ready_.load(std::memory_order_acquire)) shared_.notifications->end_listeners();
         shard_.checkpoint();
     }
     raft::log_index write_image(std::string const& file, raft::log_index applied) override {

@@ -4,6 +4,7 @@
 #include <phantomdb/server/access/access_control.hpp>
 #include <phantomdb/server/admission.hpp>
 #include <phantomdb/sql/instance_state.hpp>
+#include <phantomdb/sql/reload_listeners.hpp>
 #include <phantomdb/sql/tls_settings.hpp>
 
 namespace phantomdb::server {
@@ -15,7 +16,7 @@ std::shared_ptr<access_control> make_access_control(sql::instance& store, event_
 access_control::access_control(sql::instance& store, event_log& log, bool reads_rules) : store_(store), log_(log) {
     if (!reads_rules) return;
     load();
-    listening_ = store.shared().reloads.add([this] {
+    listening_ = store.shared().reloads->add([this] {
         try {
             load();
         } catch (error const& failure) {
@@ -31,7 +32,7 @@ void access_control::load() {
     loaded->require_valid();
     if (std::ranges::count(loaded->rules, "oauth", &sql::access::hba_rule::method) != 0)
         token_verifier::require_libraries();
-    store_.shared().tickets.note_rules();
+    store_.shared().tickets->note_rules();
     std::lock_guard const hold(mutex_);
     rules_ = std::make_shared<sql::access::rule_set const>(std::move(*loaded));
 }

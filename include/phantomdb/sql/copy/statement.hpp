@@ -3,6 +3,7 @@
 
 #include <phantomdb/schema/descriptor.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/value/text_decoder.hpp>
 #include <phantomdb/value/text_encoding.hpp>
 

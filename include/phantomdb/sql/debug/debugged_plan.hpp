@@ -4,6 +4,7 @@
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/plan/operator_list.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 #include <cstddef>
 #include <cstdint>

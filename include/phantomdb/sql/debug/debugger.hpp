@@ -9,6 +9,7 @@
 #include <phantomdb/exec/operator_stopwatch.hpp>
 #include <phantomdb/sql/debug/debugged_plan.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/plan_observer.hpp>
 
 #include <phantomdb/env/stacked_thread.hpp>
 

@@ -273,7 +273,7 @@ bool debugger::waits_for_owner() const {
             for (auto const& blocker : request.blockers) awaited.insert(party_of(blocker.transaction));
         }
     }
-    return awaited.contains(monitor::session_lock_owner(owner_.number, 0));
+    return awaited.contains(monitor::session_lock_owner(owner_.number(), 0));
 }
 
 // ---- the statement's thread ----

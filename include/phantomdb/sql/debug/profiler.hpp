@@ -6,6 +6,7 @@
 #include <phantomdb/sql/debug/profile_lines.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/plan_observer.hpp>
 
 #include <algorithm>
 #include <memory>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/debug/debugger.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/explain.hpp>

@@ -13,6 +13,7 @@
 #include <phantomdb/sql/define/rows.hpp>
 #include <phantomdb/sql/define/statistics.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
+#include <phantomdb/table/remote_counters.hpp>
 
 #include <algorithm>
 #include <optional>

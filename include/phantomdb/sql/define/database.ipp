@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/replication.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/large_objects/store.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/sagas/service.hpp>

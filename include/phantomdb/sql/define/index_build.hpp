@@ -19,6 +19,7 @@
 #include <phantomdb/sql/session/worker_quotas.hpp>
 #include <phantomdb/storage/spill/record_sorter.hpp>
 #include <phantomdb/table/index/unfinished_indexes.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <algorithm>
 #include <cstdint>

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/frame.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/writer.hpp>
 
 namespace phantomdb::sql::ddl {
 

@@ -7,8 +7,10 @@
 #include <phantomdb/sql/define/index_definition.hpp>
 #include <phantomdb/sql/define/partitions.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 #include <phantomdb/table/index/unfinished_indexes.hpp>
 
 #include <algorithm>
@@ -103,8 +105,8 @@ private:
         if (gets_new_id) {
             index.id = session_.new_id();
             exec::relation_usage scans;  // Without them, the advisor would call the index unused.
-            scans.scans = session_.shared.usage.relation(old).scans;
-            session_.shared.usage.add(session_.database, {{index.id, scans}}, [](schema::object_id) { return true; });
+            scans.scans = session_.shared.usage->relation(old).scans;
+            session_.shared.usage->add(session_.database, {{index.id, scans}}, [](schema::object_id) { return true; });
         }
         session_.edit().put(table);
         if (is_outdated) bind_indexes(session_, table.id, index.id);

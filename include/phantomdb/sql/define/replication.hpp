@@ -1,6 +1,7 @@
 /// @file Defines the statements about feeds, publications and subscriptions. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 
 #include <optional>

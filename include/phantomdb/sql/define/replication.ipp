@@ -9,6 +9,7 @@
 #include <phantomdb/sql/define/replication.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/replication/subscription_records.hpp>
+#include <phantomdb/table/definition_locks.hpp>
 #include <phantomdb/value/interval_text.hpp>
 
 #include <boost/algorithm/string/classification.hpp>

@@ -9,6 +9,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/sql/shards/group_places.hpp>
 #include <phantomdb/table/constraints/exclusion.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>

@@ -2,6 +2,7 @@
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/table/remote_counters.hpp>
 
 #include <algorithm>
 #include <charconv>

@@ -1,6 +1,7 @@
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/bind/types.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 

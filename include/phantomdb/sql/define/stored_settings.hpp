@@ -1,6 +1,7 @@
 /// @file Defines ALTER ROLE … SET and ALTER DATABASE … SET, and how new sessions get these values. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 
 #include <string>

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/define/drop.hpp>
 #include <phantomdb/sql/define/rows.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/temporary_objects.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 

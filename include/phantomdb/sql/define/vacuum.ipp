@@ -7,6 +7,8 @@
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/maintenance_work.hpp>
+#include <phantomdb/sql/statistics/table_statistics.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 
 #include <algorithm>
 
@@ -92,7 +94,7 @@ struct vacuum_state {
 
     vacuum_state(session_core& session, schema::object_id table) : store(session.shared.shard->store_statistics()) {
         auto const& shard = *session.shared.shard;
-        old_versions = session.shared.usage.dead_rows(table, shard.view().base().buried(table), shard.checkpoints());
+        old_versions = session.shared.usage->dead_rows(table, shard.view().base().buried(table), shard.checkpoints());
         for (auto const& other : mvcc::other_stores(shard)) {
             storage::store_statistics const files = other->store_statistics();
             store.file_bytes += files.file_bytes;
@@ -137,7 +139,7 @@ void vacuum_table(session_core& session, std::shared_ptr<schema::table_descripto
             if (index.is_search()) session.shared.engine.packing.pack(table.id, index, [&] { session.cancel.check(); });
             reclaim(index.id);
         }
-        session.shared.usage.vacuumed(table.id, session.clock());
+        session.shared.usage->vacuumed(table.id, session.clock());
         if (how.verbose) {
             say("finished vacuuming \"" + shown + "\":\n" +
                 vacuum_report(before, vacuum_state(session, table.id), rows_of(session, table.id)));
@@ -147,11 +149,11 @@ void vacuum_table(session_core& session, std::shared_ptr<schema::table_descripto
         say("analyzing \"" + name + "\"");
         auto& shared = session.shared;
         if (auto const rows = committed_rows(session, table.id)) {
-            auto const seen = shared.statistics.renew(session, *session.layouts.of(named), *rows);
+            auto const seen = shared.statistics->renew(session, *session.layouts.of(named), *rows);
             say("\"" + table.name + "\": looked at " + std::to_string(seen->looked_at) + " of " +
                 std::to_string(std::max(seen->rows, seen->looked_at)) + " rows");
         }
-        session.shared.usage.analyzed(table.id, session.clock());
+        session.shared.usage->analyzed(table.id, session.clock());
     }
 }
 

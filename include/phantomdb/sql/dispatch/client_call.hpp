@@ -4,6 +4,7 @@
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 #include <exception>
 #include <new>

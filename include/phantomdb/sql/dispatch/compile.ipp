@@ -100,7 +100,7 @@ bool is_stale(compiled_query const& query, exec::sql_view const& view) {
 bool has_old_samples(session_core const& session, compiled_query const& query) {
     return std::ranges::any_of(query.assumptions.samples, [&](auto const& use) {
         auto const rows = committed_rows(session, use.first->table->id);
-        return rows && session.shared.statistics.of(session, *use.first, *rows) != use.second.lock();
+        return rows && session.shared.statistics->of(session, *use.first, *rows) != use.second.lock();
     });
 }
 
@@ -109,7 +109,7 @@ bool still_serves(session_core const& session, compiled_query const& query) {
     constexpr std::uint64_t uses_between_counts = 32, uses_between_samples = 1024;
     if (query.bound.catalog_version != session.catalog().version() ||
         query.settings_version != session.settings.binding_version() || !query.bound.cacheable ||
-        query.statistics_version != session.shared.statistics.version(session.shared.shard->changes())) {
+        query.statistics_version != session.shared.statistics->version(session.shared.shard->changes())) {
         return false;
     }
     if (query.bound.policy_role != 0 && query.bound.policy_role != session.role) return false;
@@ -302,7 +302,7 @@ std::shared_ptr<compiled_query const> compile_anew(session_core& session, prepar
     context.is_definition = prepared.is_definition;
     if (prepared.is_definition) context.names.role = 0;
     made->settings_version = session.settings.binding_version();
-    made->statistics_version = session.shared.statistics.version(session.shared.shard->changes());
+    made->statistics_version = session.shared.statistics->version(session.shared.shard->changes());
     made->bound = sql::bind(prepared.node(), prepared.text(), context);
     bm25_binder(made->bound).run();
     mark_read_file_columns(made->bound);

@@ -1,9 +1,16 @@
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/define/stored_settings.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/session_advisory_locks.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
+#include <phantomdb/sql/session/slot_registry.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/storage/spill/memory_budget.hpp>
@@ -28,7 +35,7 @@ std::shared_ptr<storage::spill_account> open_spill_account(name_context const& s
     storage::spill_account const* const of_shard = session.shared.shard->spill_account();
     if (of_shard == nullptr) return nullptr;
     auto account = std::make_shared<storage::spill_account>(of_shard->space);
-    account->on_removal = [&usage = session.shared.usage, &logged_bytes = account->logged_file_bytes,
+    account->on_removal = [&usage = *session.shared.usage, &logged_bytes = account->logged_file_bytes,
                            database = session.database,
                            log = session.options.on_temporary_file](std::string const& path, std::uint64_t bytes) {
         usage.spilled(database, bytes);
@@ -54,7 +61,9 @@ error out_of_memory_error(session_core const& session) {
 
 session_core::session_core(instance::shared_state& where, session_options wanted)
     : session_context(*this, where, std::move(wanted)),
-      random(random_seed(), random_seed(), random_seed(), random_seed()) {
+      random(random_seed(), random_seed(), random_seed(), random_seed()),
+      audit(std::make_unique<monitor::session_audit>(*this)),
+      notifications(std::make_unique<session_notifications>(*this)) {
     settings.active().formats.names = &objects;
     layouts.indexed.routines = this;
     auto const* described = catalog().find_role(options.user);
@@ -131,7 +140,7 @@ session_core::session_core(instance::shared_state& where, session_options wanted
     if (found->connection_limit >= 0 && has_limits &&
         std::ranges::count_if(shared.sessions, is_here) >= found->connection_limit)
         throw error(errc::too_many_connections, "too many connections for database \"" + options.database + "\"");
-    shared.usage.session_began(database);
+    shared.usage->session_began(database);
     number_ = shared.next_session++;
     facts.process_id = number_;
     ++shared.sessions_begun;
@@ -151,10 +160,10 @@ session_core::~session_core() {
     debugging.debugger.reset();
     rollback();
     if (claims.origin.id != 0) replication::release_origin(*this);
-    notifications.end_session();
+    notifications->end_session();
     temporary.end_session();
-    advisory.clear();
-    if (claims.has_temporary_slots) shared.replication_slots.release_temporary(number_);
+    release_advisory_locks();
+    if (claims.has_temporary_slots) shared.replication_slots->release_temporary(number_);
     watch.hand_in_runs();
     std::lock_guard hold(shared.sessions_mutex);
     shared.cache_hits += client.cache_hits;
@@ -176,7 +185,7 @@ void session_core::merge_usage() {
             here.inserted += one.inserted;
             here.replaced += one.updated + one.deleted;
         }
-        shared.usage.add(database, counted, [this](schema::object_id id) { return !catalog().table(id); });
+        shared.usage->add(database, counted, [this](schema::object_id id) { return !catalog().table(id); });
     });
 }
 
@@ -210,12 +219,27 @@ void session_core::clear_interrupt() {
 std::optional<statement_timer::alarm> session_core::limit_time() {
     auto const limit = settings.active().statement_timeout_ms;
     if (limit <= 0) return std::nullopt;
-    return shared.timer.set(std::chrono::milliseconds(limit),
+    return shared.timer->set(std::chrono::milliseconds(limit),
                             [this] { interrupt(mvcc::interrupt_reason::statement_timeout); });
 }
 
 void session_core::forget_timeout() {
     if (cancel.is_timeout()) clear_interrupt();
+}
+
+std::span<std::string const> session_core::listening_channels() const { return notifications->channels(); }
+
+// ---- advisory locks ----
+
+session_advisory_locks& session_core::advisory() {
+    if (!advisory_) advisory_ = std::make_unique<session_advisory_locks>(*this);
+    return *advisory_;
+}
+
+bool session_core::holds_advisory_locks() const { return advisory_ && !advisory_->locks.empty(); }
+
+void session_core::release_advisory_locks() {
+    if (advisory_) advisory_->locks.clear();
 }
 
 }  // namespace phantomdb::sql

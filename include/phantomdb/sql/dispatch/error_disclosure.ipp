@@ -11,6 +11,7 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/schema/partitions.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/debug/profiler.hpp>
 #include <phantomdb/sql/define/ddl.hpp>
 #include <phantomdb/sql/dispatch/explained_partitions.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>

@@ -6,6 +6,7 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <span>
 #include <string>

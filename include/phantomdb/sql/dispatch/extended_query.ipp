@@ -4,6 +4,7 @@
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/dispatch/client_call.hpp>
 #include <phantomdb/sql/dispatch/coming_lookups.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>

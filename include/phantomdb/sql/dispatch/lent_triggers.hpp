@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/routine/triggers.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
 
 #include <functional>
 
@@ -16,7 +17,7 @@ public:
     ~lent_triggers() override {
         if (is_kept_) return;
         session_.routines.undo_triggers(clock_before_);
-        session_.notifications.rollback_to(notified_before_);
+        session_.notifications->rollback_to(notified_before_);
     }
 
     void begin_rows(schema::table_layout const& layout, schema::trigger_event event,
@@ -57,7 +58,7 @@ private:
     std::function<void(function_ref<void()>)> within_;
     running_statement statement_{session_, std::span(&table_, 1)};
     std::uint64_t clock_before_ = session_.routines.trigger_clock;
-    std::size_t notified_before_ = session_.notifications.mark();
+    std::size_t notified_before_ = session_.notifications->mark();
     bool has_begun_ = false, is_kept_ = false;
 };
 

@@ -14,7 +14,9 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/kept_rows.hpp>
 #include <phantomdb/sql/session/nested_query.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/sql/session/reader_barriers.hpp>
 #include <phantomdb/sql/session/stale_reads.hpp>
 #include <phantomdb/sql/session/temporary_writes.hpp>
 #include <phantomdb/sql/session/worker_quotas.hpp>
@@ -100,7 +102,7 @@ std::uint64_t run_once(session_core& session, compiled_query const& query, std::
         *session.transaction(), fixed ? *fixed : session.transaction()->view(), writer, parameters, {}, {}, {}};
     state.counters = counters;
     state.usage = &session.running.usage;
-    state.reservations = &session.shared.reservations;
+    state.reservations = session.shared.reservations.get();
     auto sink = [&](exec::chunk& unit) {
         session.cancel.check();
         return unit.count == 0 || rows.take(unit) ? exec::flow_signal::more : exec::flow_signal::stop;
@@ -273,14 +275,14 @@ std::string run_compiled(session_core& session, prepared_statement const& prepar
 }  // namespace
 
 bool await_locked_tables(session_core& session, compiled_query const& query) {
-    if (!session.shared.barriers.may_exist() || session.transaction()->has_collector()) return false;
+    if (!session.shared.barriers->may_exist() || session.transaction()->has_collector()) return false;
     auto const& replica = session.shared.replica;
     bool const cannot_ask_leader = replica && !replica->takes_writes() &&
                                    (session.settings.active().reads_locally || !replica->leader_takes_calls());
     // A new snapshot may wait for undecided DDL, and the system tables must then still show why.
     auto const is_stored = [](auto const& table) { return table != nullptr && table->id >= schema::first_user_id; };
     if (cannot_ask_leader || std::ranges::none_of(query.bound.tables, is_stored)) return false;
-    session.shared.barriers.await(session, query.bound.tables);
+    session.shared.barriers->await(session, query.bound.tables);
     return renew_snapshot(session);
 }
 
@@ -351,7 +353,7 @@ template <class Checks>
         }
         auto mark = session.transaction()->savepoint();
         std::uint64_t const trigger_clock = session.routines.trigger_clock;
-        std::size_t const notified = session.notifications.mark();
+        std::size_t const notified = session.notifications->mark();
         open_large_objects const descriptors = session.current.large_objects;
         std::uint64_t const definitions_before = session.routines.nested_definitions;
         // Rows are kept until nothing can make the statement run again.
@@ -373,7 +375,7 @@ template <class Checks>
             if (session.routines.nested_definitions != definitions_before)  // the mark takes back rows alone
                 throw error(errc::serialization_failure, "could not serialize access due to concurrent update");
             session.routines.undo_triggers(trigger_clock);
-            session.notifications.rollback_to(notified);
+            session.notifications->rollback_to(notified);
             session.current.large_objects = descriptors;
             session.transaction()->rollback_to(mark);
             session.transaction()->release(mark);

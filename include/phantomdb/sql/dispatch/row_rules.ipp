@@ -4,9 +4,27 @@
 #include <phantomdb/catalog/index_text.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
 
 namespace phantomdb::sql {
+
+/// The prepared queries that compute defaults and generated columns, and check CHECK constraints.
+struct session_core::rule_queries {
+    /// Queries over the columns of one row ($1, $2, …).
+    struct row_rules {
+        std::shared_ptr<schema::table_descriptor const> table;  ///< as it was when these were made
+        prepared_statement generated, checks;
+    };
+
+    std::map<schema::object_id, row_rules> by_table;
+    std::map<std::string, prepared_statement> defaults;  ///< by expression and type
+};
+
+session_core::rule_queries& session_core::cached_rules() {
+    if (!rules_) rules_ = std::make_shared<rule_queries>();
+    return *rules_;
+}
 
 void session_core::apply_rules(schema::table_layout const& layout, std::vector<datum>& values,
                                std::vector<std::uint8_t>& nulls, arena& memory) {
@@ -17,7 +35,7 @@ void session_core::apply_rules(schema::table_layout const& layout, std::vector<d
             generated.push_back(i);
     }
     if (generated.empty() && table.checks.empty()) return;
-    row_rules& rules = rules_[table.id];
+    rule_queries::row_rules& rules = cached_rules().by_table[table.id];
     if (rules.table != layout.table) {
         std::vector<sql_type> types;
         std::string names, parameters;
@@ -86,7 +104,7 @@ value session_core::default_of(schema::table_descriptor const& table, std::size_
     value made(described.type);
     if (described.default_expression.empty()) return made;
     prepared_statement& own =
-        defaults_[described.default_expression + ' ' + std::to_string(static_cast<int>(described.type.id)) + ' ' +
+        cached_rules().defaults[described.default_expression + ' ' + std::to_string(static_cast<int>(described.type.id)) + ' ' +
                   std::to_string(described.type.modifier)];
     if (!own.parsed) {
         own.script = parse("SELECT (" + described.default_expression + ")");

@@ -1,9 +1,12 @@
 #include <phantomdb/sql/define/expression_code.hpp>
 #include <phantomdb/sql/dispatch/client_call.hpp>
 #include <phantomdb/sql/dispatch/lent_triggers.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/escaped_strings.hpp>
 #include <phantomdb/sql/replication/commands.hpp>
 #include <phantomdb/sql/replication/wal_sender.hpp>
+#include <phantomdb/sql/session/portal.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
 
 #include <algorithm>
 
@@ -55,7 +58,7 @@ std::vector<std::shared_ptr<prepared_statement const>> statements_of(session_cor
 session::session(instance& where, session_options options)
     : state_(std::make_unique<state>(where.shared(), std::move(options))) {
     state_->temporary.drop_abandoned();
-    state_->audit.login();
+    state_->audit->login();
 }
 session::~session() = default;
 
@@ -161,13 +164,13 @@ std::unique_ptr<exec::program_triggers> session::triggers(std::uint32_t table,
 
 void session::fail() { state_->fail(); }
 
-bool session::is_listening() const { return !state_->notifications.channels().empty(); }
+bool session::is_listening() const { return !state_->notifications->channels().empty(); }
 
 notification_list session::take_notifications() {
-    return state_->current.block == block_state::idle ? state_->notifications.take() : notification_list();
+    return state_->current.block == block_state::idle ? state_->notifications->take() : notification_list();
 }
 
-void session::on_notification(std::function<void()> wake) { state_->notifications.on_arrival(std::move(wake)); }
+void session::on_notification(std::function<void()> wake) { state_->notifications->on_arrival(std::move(wake)); }
 
 bool session::writes_anywhere() const { return state_->routing().outlives_leadership; }
 

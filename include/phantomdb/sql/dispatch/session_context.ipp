@@ -7,9 +7,12 @@
 #include <phantomdb/sql/define/reservable.hpp>
 #include <phantomdb/sql/define/temporary.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/portal.hpp>
 #include <phantomdb/sql/shards/schema_changes.hpp>
 #include <phantomdb/sql/shards/table_places.hpp>
+#include <phantomdb/table/definition_locks.hpp>
 #include <phantomdb/table/partitions/partition_tree.hpp>
+#include <phantomdb/table/remote_counters.hpp>
 
 #include <utility>
 
@@ -45,6 +48,8 @@ exec::sql_transaction session_context::begin_apart(mvcc::transaction_options how
     how.leader_timeout_ms = static_cast<std::uint32_t>(settings.active().cluster_timeout_ms);
     return shared.shard->begin(how);
 }
+
+exec::sequence_access session_context::sequences() const { return {shared.sequences, *transaction()}; }
 
 // ---- schema changes ----
 

@@ -6,6 +6,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/dispatch/short_path.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/session/reader_barriers.hpp>
 #include <phantomdb/table/feed/tallies.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
@@ -176,7 +177,7 @@ bool may_cascade(schema::catalog const& catalog, compiled_query const& query) {
 /// Returns whether nothing else will be written before the transaction commits.
 bool commits_at_once(session_core const& session) {
     return session.running.is_before_commit && session.current.block == block_state::implicit &&
-           session.current.outcome_id.empty() && session.claims.origin.id == 0 && session.notifications.mark() == 0 &&
+           session.current.outcome_id.empty() && session.claims.origin.id == 0 && session.notifications->mark() == 0 &&
            session.temporary.schema_id() == 0;
 }
 
@@ -201,7 +202,7 @@ short_path choose_short_path(session_core const& session, compiled_query const& 
     short_path const best = limit_short_path(query, short_path::attempt);
     if (best == short_path::ordinary || session.modes.level != mvcc::isolation::read_committed ||
         session.is_attached() || session.debugging.is_debugged || session.routines.innermost != nullptr ||
-        session.routines.fixed_view != nullptr || session.context().defined || session.shared.barriers.may_exist() ||
+        session.routines.fixed_view != nullptr || session.context().defined || session.shared.barriers->may_exist() ||
         session.transaction()->has_collector() ||
         (!query.bound.read_only && (session.modes.read_only || may_cascade(session.catalog(), query))))
         return short_path::ordinary;

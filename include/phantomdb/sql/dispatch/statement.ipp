@@ -4,6 +4,7 @@
 #include <phantomdb/sql/dispatch/client_call.hpp>
 #include <phantomdb/sql/dispatch/statement_table.hpp>
 #include <phantomdb/sql/parse/statement_option.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
 #include <phantomdb/table/remote_counters.hpp>
 
 #include <algorithm>
@@ -27,7 +28,7 @@ std::string run_in_transaction(session_core& session, prepared_statement const& 
     session.cancel.check();
     if (runs_query) return run_query(session, prepared, parameters, sink);
     std::string tag =
-        session.audit.utility(prepared, [&] { return run_entry(*entry, {session, prepared, parameters, &sink}); });
+        session.audit->utility(prepared, [&] { return run_entry(*entry, {session, prepared, parameters, &sink}); });
     session.current.statement_ran |= entry->takes_snapshot;
     session.finish_edit();
     return tag;

@@ -4,6 +4,7 @@
 #include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/session/command_class.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 #include <cstdint>
 #include <span>

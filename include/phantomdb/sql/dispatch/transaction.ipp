@@ -9,9 +9,14 @@
 #include <phantomdb/sql/replication/origins.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/sql/session/session_advisory_locks.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
+#include <phantomdb/sql/session/slot_registry.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/system/tables.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 #include <phantomdb/table/definition_locks.hpp>
 
 #include <algorithm>
@@ -110,8 +115,8 @@ void session_core::look_at_group() {
     routing_.follows = !leads && !routing_.serves;
     routing_.has_led |= leads && !wants_to;
     // Nothing watches a lock that was taken before the server became a node.
-    if (routing_.outlives_leadership && advisory.has_lock_outside(shared.shard->epoch())) {
-        advisory_loss.link_lost();
+    if (routing_.outlives_leadership && advisory_ && advisory_->locks.has_lock_outside(shared.shard->epoch())) {
+        advisory_->link_lost();
         cancel.check();
     }
     // Clients that look for the leader must find it, unless the user has chosen `serve`.
@@ -213,8 +218,12 @@ void session_core::write_last_records() {
     if (claims.origin.id != 0) replication::record_origin_progress(*this);
 }
 
+void session_core::report_state(transaction_state state) {
+    if (current.shown_id != 0) shared.engine.shown_ids.finish(current.shown_id, state);
+}
+
 void session_core::fail_to_end(error const& wrong) {
-    audit.commit_failed(wrong);
+    audit->commit_failed(wrong);
     bool const has_tried = !transaction() || !transaction()->is_active();
     if (has_tried && leaves_commit_in_doubt(wrong)) report_state(transaction_state::in_doubt);
     rollback();
@@ -237,14 +246,14 @@ bool session_core::commit() {
             if (!is_attached()) transaction()->set_synchronous(settings.active().synchronous_commit);
             write_last_records();
             staged = transaction()->stage();
-            notifications.before_commit();
+            notifications->before_commit();
             bool const tells_numbers =
                 current.took_number && !transaction()->has_writes() && settings.active().synchronous_commit;
             watch.begin_commit();
             context_->commit();
             report_state(transaction_state::committed);
             watch.end_commit(nullptr);
-            audit.committed();
+            audit->committed();
             if (tells_numbers) shared.shard->sync(shared.sequences.stored());
         }
     } catch (error const& wrong) {
@@ -257,13 +266,13 @@ bool session_core::commit() {
     }
     context_->publish_sequences();
     settings.commit();
-    shared.usage.committed(database);
+    shared.usage->committed(database);
     for (auto& [table, here] : current.changed) {
         if (here.truncated) here.buried = shared.shard->view().base().buried(table).value_or(0);
     }
-    if (!current.changed.empty()) shared.usage.changed(current.changed, shared.shard->checkpoints());
+    if (!current.changed.empty()) shared.usage->changed(current.changed, shared.shard->checkpoints());
     std::erase_if(client.portals, [](auto const& named) { return !named.second->hold; });
-    notifications.after_commit();
+    notifications->after_commit();
     end_transaction();
     return true;
 }
@@ -273,9 +282,9 @@ void session_core::rollback() {
     close_lazy_queries();
     context_->rollback();
     settings.rollback();
-    notifications.rollback();
-    audit.rollback_to(0);
-    if (current.block != block_state::idle) shared.usage.rolled_back(database);
+    notifications->rollback();
+    audit->rollback_to(0);
+    if (current.block != block_state::idle) shared.usage->rolled_back(database);
     std::erase_if(client.portals, [](auto const& named) { return !named.second->hold || !named.second->committed; });
     end_transaction();
 }
@@ -345,7 +354,7 @@ void session_core::detach() noexcept {
 }
 
 void session_core::fail() {
-    if (std::exchange(claims.has_temporary_slots, false)) shared.replication_slots.release_temporary(number_);
+    if (std::exchange(claims.has_temporary_slots, false)) shared.replication_slots->release_temporary(number_);
     if (current.savepoints.empty() && !is_attached()) current.exported.clear();
     context_->edit.reset();
     if (is_attached()) return;  // the statement has undone itself, and the program decides what comes next
@@ -363,7 +372,7 @@ void session_core::fail() {
 
 savepoint session_core::now(std::string name) {
     return {context_->make_savepoint(), std::move(name),      settings.mark(),        current.changed, modes.read_only,
-            modes.deferrable,           notifications.mark(), routines.trigger_clock, audit.mark()};
+            modes.deferrable,           notifications->mark(), routines.trigger_clock, audit->mark()};
 }
 
 void session_core::restore_modes(savepoint const& of) {
@@ -384,8 +393,8 @@ void session_core::undo_to(savepoint const& where) {
     std::erase_if(current.large_objects,
                   [&](auto const& entry) { return entry.second.opened_at > where.trigger_clock; });
     settings.rollback_to(where.settings_mark);
-    notifications.rollback_to(where.notifications_mark);
-    audit.rollback_to(where.audit_mark);
+    notifications->rollback_to(where.notifications_mark);
+    audit->rollback_to(where.audit_mark);
     current.changed = where.changed;
     restore_modes(where);
 }

@@ -3,7 +3,12 @@
 
 #include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/portal.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 #include <phantomdb/table/leader_questions.hpp>
 
 #include <algorithm>
@@ -48,7 +53,7 @@ void require_detachable_work(session_core const& session) {
     auto const is_new_held_cursor = [](auto const& named) { return named.second->hold && !named.second->committed; };
     if (std::ranges::any_of(session.client.portals, is_new_held_cursor)) throw refusal("created a cursor WITH HOLD");
     if (has_changed_temporary_objects(session)) throw refusal("operated on temporary objects");
-    if (session.notifications.mark() != 0) throw refusal("executed LISTEN, UNLISTEN, or NOTIFY");
+    if (session.notifications->mark() != 0) throw refusal("executed LISTEN, UNLISTEN, or NOTIFY");
     if (session.claims.origin.id != 0) throw refusal("a replication origin");
     // nextval takes no lock, so others would count on, and the commit would set them back.
     auto const is_old = [&](schema::object_id id) { return session.committed_catalog().sequence(id) != nullptr; };
@@ -101,10 +106,10 @@ void session_core::prepare(std::string const& name) {
         rollback();
         throw;
     }
-    audit.held();
+    audit->held();
     context_->rollback();  // Only memory is affected: the DDL and the sequences return with COMMIT PREPARED.
     settings.commit();
-    if (!current.changed.empty()) shared.usage.changed(current.changed, shared.shard->checkpoints());
+    if (!current.changed.empty()) shared.usage->changed(current.changed, shared.shard->checkpoints());
     std::erase_if(client.portals, [](auto const& named) { return !named.second->hold; });
     end_transaction();
 }

@@ -11,11 +11,16 @@
 #include <phantomdb/sql/define/text_search.hpp>
 #include <phantomdb/sql/dispatch/statement_table.hpp>
 #include <phantomdb/sql/dispatch/utility.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/source_text.hpp>
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/exported_snapshots.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/portal.hpp>
+#include <phantomdb/sql/session/reader_barriers.hpp>
 #include <phantomdb/value/interval_text.hpp>
 
 #include <algorithm>
@@ -322,9 +327,9 @@ std::string run_discard(session_core& session, ast node) {
     session.client.prepared.clear();
     session.client.statements.clear();
     if (session.authorization.start_role != "none") session.set_role("role", "", session_settings::scope::session);
-    session.notifications.unlisten({});
+    session.notifications->unlisten({});
     session.temporary.discard();
-    session.advisory.clear();
+    session.release_advisory_locks();
     session.debugging.debugger.reset();
     session.numbers_taken = {};
     return "DISCARD ALL";
@@ -346,7 +351,7 @@ std::string run_lock(session_core& session, ast node, std::string_view text) {
                                                                  : writing);
         constexpr std::int64_t access_exclusive = 8;
         auto const block_readers = [&](schema::object_id id) {
-            if (node.number("mode") == access_exclusive) session.shared.barriers.raise(session, id);
+            if (node.number("mode") == access_exclusive) session.shared.barriers->raise(session, id);
         };
         auto const refuse_waiting = [&](schema::table_descriptor const& wanted) {
             if (node.flag("nowait") && !session.context().lock_at_once(wanted.id, is_strong))
@@ -449,17 +454,17 @@ std::string run_deallocate(session_core& session, ast node) {
 }
 
 std::string run_listen(session_core& session, ast node) {
-    session.notifications.listen(node.text("conditionname"));
+    session.notifications->listen(node.text("conditionname"));
     return "LISTEN";
 }
 
 std::string run_unlisten(session_core& session, ast node) {
-    session.notifications.unlisten(node.text("conditionname"));
+    session.notifications->unlisten(node.text("conditionname"));
     return "UNLISTEN";
 }
 
 std::string run_notify(session_core& session, ast node) {
-    session.notifications.notify(node.text("conditionname"), node.text("payload"));
+    session.notifications->notify(node.text("conditionname"), node.text("payload"));
     return "NOTIFY";
 }
 

@@ -4,7 +4,9 @@
 #include <phantomdb/plan/rewrite/properties.hpp>
 #include <phantomdb/sql/estimation/join_sampler.hpp>
 #include <phantomdb/sql/estimation/sampled_leaf.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <cmath>
 #include <random>
@@ -234,7 +236,7 @@ growing_array<plan::measured_join> join_sampler::measure(query::query_view const
                 rows < most_loaded_rows && reading + rows * plan::costs::hashed_row < (budget - spent) / 4;
             if (is_cheap) spent += reading;
             if (is_cheap && leaf.load(scan.run, static_cast<std::size_t>(most_loaded_rows))) continue;
-            leaf.load(session.shared.statistics.of(session, layout, committed)->kept);
+            leaf.load(session.shared.statistics->of(session, layout, committed)->kept);
         }
         measures = sample_joiner(leaves, std::ranges::max(classes) + 1, spent, budget, deadline).run();
     } catch (error const& failure) {

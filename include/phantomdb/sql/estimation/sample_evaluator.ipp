@@ -1,6 +1,7 @@
 #include <phantomdb/exec/vector/plan_compiler.hpp>
 #include <phantomdb/sql/estimation/sample_evaluator.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <algorithm>
 #include <ctime>

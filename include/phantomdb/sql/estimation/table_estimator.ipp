@@ -2,6 +2,7 @@
 #include <phantomdb/sql/estimation/partition_samples.hpp>
 #include <phantomdb/sql/estimation/search_estimates.hpp>
 #include <phantomdb/sql/estimation/table_estimator.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/value/compare.hpp>
 
@@ -161,7 +162,7 @@ bool table_estimator::has_sample() const {
         if (!view_ || !is_reachable(layout_.table->id) ||
             !std::ranges::all_of(layout_.indexes, is_reachable, &schema::table_layout::index::id))
             return false;
-        sample_ = session.shared.statistics.of(session, layout_, *view_);
+        sample_ = session.shared.statistics->of(session, layout_, *view_);
         rows_ = std::max(1.0, static_cast<double>(counted_rows(session, *view_, *layout_.table)));
         planning_.assumptions.samples.emplace_back(&layout_, sample_);
     }

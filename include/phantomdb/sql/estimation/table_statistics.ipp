@@ -4,8 +4,10 @@
 #include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/estimation/partition_samples.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/statistics/table_statistics.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -211,7 +213,7 @@ table_statistics::sample table_statistics::of(session_core const& session, schem
     sampling_deadline const deadline(session.settings.active().statement_timeout_ms);
     auto newest = std::make_shared<table_sample const>(
         take_sample(session, layout, view, last && awaits_analysis(*last), deadline));
-    session.shared.usage.sampled(table.id, now);
+    session.shared.usage->sampled(table.id, now);
     std::lock_guard const hold(mutex_);
     // A sample that was kept meanwhile stays: it may be ANALYZE's, and the deadline may have cut this one short.
     if (auto const other = samples_.find(table.id); other != samples_.end() && other->second.content != last)

@@ -4,6 +4,7 @@
 #include <phantomdb/functions/call_context.hpp>
 #include <phantomdb/sql/files/file_set.hpp>
 #include <phantomdb/sql/files/session_files.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session/core.hpp>
 
 #include <utility>

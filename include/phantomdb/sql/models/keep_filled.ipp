@@ -7,6 +7,7 @@
 /// Dumps omit sagas, so the trigger function defines its saga when it finds none.
 #pragma once
 
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/index_trial.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/monitor/search_candidates.hpp>
@@ -224,7 +225,7 @@ private:
     std::string why_needless(schema::table_descriptor const& table, schema::index_descriptor const& index) const {
         constexpr std::uint64_t least_changes = 100'000, least_scans = 1000;
         if (index.unique || index.constraint || !index.is_plain()) return {};
-        usage_statistics const& usage = session_.shared.usage;
+        usage_statistics const& usage = *session_.shared.usage;
         std::uint64_t scans = usage.relation(table.id).scans;
         bool is_replacement = false;
         for (auto const& other : table.indexes) {

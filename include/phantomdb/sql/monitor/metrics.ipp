@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/float_from_chars.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/group_readings.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
@@ -155,12 +156,12 @@ void add_table_metrics(metric_families& out, system_rows const& rows) {
         exec::relation_usage indexes;
         bytes[database->id] += bytes_of(id);
         for (auto const& index : table->indexes) {
-            indexes += shared.usage.relation(index.id);
+            indexes += shared.usage->relation(index.id);
             if (!index.primary) bytes[database->id] += bytes_of(index.id);
         }
         if (schema::is_temporary_schema(home->id, home->name) || !(sees_all_databases || rows.is_here(home->id)))
             continue;
-        auto const counted = shared.usage.relation(id);
+        auto const counted = shared.usage->relation(id);
         metric_labels const labels{{"datname", database->name}, {"schemaname", home->name}, {"relname", table->name}};
         std::string const prefix = "pg_stat_user_tables_";
         out.counter(prefix + "seq_scan", "Scans of the whole table.", counted.scans, labels);
@@ -172,7 +173,7 @@ void add_table_metrics(metric_families& out, system_rows const& rows) {
         out.counter(prefix + "n_tup_del", "Rows deleted.", counted.deleted, labels);
         out.gauge(prefix + "n_live_tup", "Rows, estimated.", counted_rows(view, id), labels);
         out.gauge(prefix + "n_dead_tup", "Old versions of rows, estimated.",
-                  shared.usage.dead_rows(id, view.base().buried(id), shared.shard->checkpoints()), labels);
+                  shared.usage->dead_rows(id, view.base().buried(id), shared.shard->checkpoints()), labels);
     }
     for (auto const& [id, database] : rows.catalog.databases())
         out.gauge("pg_database_size_bytes", "Size of tables and indexes.", bytes[id], {{"datname", database->name}});

@@ -13,6 +13,7 @@
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
+#include <phantomdb/sql/session/slot_registry.hpp>
 #include <phantomdb/sql/shards/group_survey.hpp>
 
 #include <fstream>
@@ -107,7 +108,7 @@ readings::readings(instance::shared_state& shared)
     collect_runs(shared);
     statements = kept.statements.totals();
     auto const catalog = shared.catalog.current();
-    for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage.database(id);
+    for (auto const& [id, database] : catalog->databases()) databases[id] = shared.usage->database(id);
     if (shared.replica) group = shared.replica->status();
     if (group) {
         unmet_goals = cluster::judge_all_goals(group->picture);
@@ -131,8 +132,8 @@ readings::readings(instance::shared_state& shared)
     open_sagas = count_sagas(shared.engine);
     indexes = count_indexes(shared.engine, *catalog, !group || group->takes_writes);
     subscriptions = read_subscriptions(shared);
-    slot_retained_bytes = shared.replication_slots.retained_bytes;
-    slots_at_risk = shared.replication_slots.slots_at_risk;
+    slot_retained_bytes = shared.replication_slots->retained_bytes;
+    slots_at_risk = shared.replication_slots->slots_at_risk;
     std::error_code unknown;
     if (auto const space = std::filesystem::space(shared.shard->directory(), unknown); !unknown) disk = space;
     memory_bytes = env::resident_memory();

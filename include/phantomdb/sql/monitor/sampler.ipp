@@ -1,6 +1,7 @@
 /// @file Defines the members of `sampler`.
 #pragma once
 
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/core.hpp>
 

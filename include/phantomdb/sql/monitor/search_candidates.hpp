@@ -8,6 +8,7 @@
 #include <phantomdb/sql/bind/implication.hpp>
 #include <phantomdb/sql/monitor/index_trial.hpp>
 #include <phantomdb/sql/monitor/key_text.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 
 namespace phantomdb::sql::monitor {
 

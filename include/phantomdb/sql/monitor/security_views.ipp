@@ -4,6 +4,7 @@
 #include <phantomdb/sql/access/client_identity.hpp>
 #include <phantomdb/sql/access/rules.hpp>
 #include <phantomdb/sql/backups/service.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 #include <phantomdb/sql/session/core.hpp>

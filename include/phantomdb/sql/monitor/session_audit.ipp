@@ -2,9 +2,11 @@
 #pragma once
 
 #include <phantomdb/catalog/token_reader.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/command_class.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 namespace phantomdb::sql::monitor {
 

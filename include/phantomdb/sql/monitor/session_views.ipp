@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/env/address.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/view_rows.hpp>
 
 namespace phantomdb::sql::monitor {

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/command_class.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/explain.hpp>
+#include <phantomdb/sql/session/plan_observer.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/sql/session/visible_counts.hpp>
 
 #include <algorithm>

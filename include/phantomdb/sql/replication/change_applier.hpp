@@ -16,6 +16,7 @@
 #include <phantomdb/sql/replication/subscription_records.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/table/feed/restore_history.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <memory>
 #include <optional>

@@ -4,9 +4,12 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/codec/hash64.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/portal.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/table/constraints/row_errors.hpp>
 
@@ -179,7 +182,7 @@ bool change_applier::attempt(sent_change const& change) {
     exec::sql_transaction& transaction = *session_.transaction();
     auto const savepoint = transaction.savepoint();
     std::uint64_t const trigger_clock = session_.routines.trigger_clock;
-    std::size_t const notified = session_.notifications.mark();
+    std::size_t const notified = session_.notifications->mark();
     memory_.reset();
     has_merged_ = false;
     bool is_applied = true;
@@ -193,7 +196,7 @@ bool change_applier::attempt(sent_change const& change) {
         // Bad values, broken constraints, keys that are too long, RAISE: trying again would not help.
         if (kind != "22" && kind != "23" && kind != "54" && kind != "P0") throw;
         session_.routines.undo_triggers(trigger_clock);
-        session_.notifications.rollback_to(notified);
+        session_.notifications->rollback_to(notified);
         transaction.rollback_to(savepoint);
         reject(change, reason);
         is_applied = false;

@@ -5,6 +5,7 @@
 #include <phantomdb/functions/json_build.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/name_parts.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 
 #include <algorithm>

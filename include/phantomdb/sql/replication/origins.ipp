@@ -17,7 +17,7 @@ namespace {
 /// Keeps other sessions from using an origin while it lives, or beyond that after `keep`.
 class origin_claim {
 public:
-    origin_claim(session_core& session, origin_id id) : holders_(session.shared.origins), key_(origin_key(id)) {
+    origin_claim(session_core& session, origin_id id) : holders_(*session.shared.origins), key_(origin_key(id)) {
         if (std::int32_t const holder = holders_.acquire(key_, session.number())) {
             throw error(errc::object_in_use, "replication origin with ID " + std::to_string(id) +
                                                  " is already active for PID " + std::to_string(holder));
@@ -92,7 +92,7 @@ origin_id create_origin(session_core& session, std::string const& name) {
     for (origin_id id = 1; id < origin_id_limit; ++id) {
         std::string const key = origin_key(id);
         // A session can still hold an ID whose creation it has rolled back.
-        if (transaction.latest(key) || session.shared.origins.holder_of(key).session != 0) continue;
+        if (transaction.latest(key) || session.shared.origins->holder_of(key).session != 0) continue;
         if (!transaction.lock(key, mvcc::lock_mode::update, mvcc::lock_wait::skip) || transaction.latest(key)) continue;
         transaction.put(key, name);
         return id;
@@ -198,7 +198,7 @@ void record_origin_progress(session_core& session) {
 }
 
 void release_origin(session_core& session) {
-    session.shared.origins.release(origin_key(session.claims.origin.id));
+    session.shared.origins->release(origin_key(session.claims.origin.id));
     session.claims.origin = {};
 }
 

@@ -10,6 +10,7 @@
 #include <phantomdb/catalog/row_security.hpp>
 #include <phantomdb/instance/feed_rules.hpp>
 #include <phantomdb/schema/reservable.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/replication/functions.hpp>
 #include <phantomdb/sql/replication/messages.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>

@@ -80,7 +80,7 @@ bool is_at_risk(slot_status const& slot) {
 }  // namespace
 
 std::vector<slot_status> measure_slots(instance::shared_state& shared) {
-    feed_meter& meter = shared.replication_slots.meter;
+    feed_meter& meter = shared.replication_slots->meter;
     std::lock_guard const hold(meter.mutex);
     exec::sql_view view;
     if (exec::stored_slots(shared.engine.view()).empty()) return {};
@@ -114,8 +114,8 @@ void enforce_slot_limits(instance::shared_state& shared) {
         exec::purge_slot_history(transaction);
         transaction.commit();
     }
-    shared.replication_slots.retained_bytes = retained_bytes;
-    shared.replication_slots.slots_at_risk = at_risk;
+    shared.replication_slots->retained_bytes = retained_bytes;
+    shared.replication_slots->slots_at_risk = at_risk;
 }
 
 }  // namespace phantomdb::sql::replication

@@ -4,7 +4,10 @@
 /// it records their users in memory. Each operation commits by itself, whatever becomes of the session's transaction.
 #pragma once
 
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/exported_snapshots.hpp>
+#include <phantomdb/sql/session/slot_registry.hpp>
 #include <phantomdb/table/feed/slot_records.hpp>
 
 #include <cstdint>
@@ -56,7 +59,7 @@ public:
     active_slot(session_core& session, std::string name);
     active_slot(active_slot const&) = delete;
     active_slot& operator=(active_slot const&) = delete;
-    ~active_slot() { session_.shared.replication_slots.release(name_); }
+    ~active_slot() { session_.shared.replication_slots->release(name_); }
 
     /// Returns the confirmed LSN; `view` has all changes from there on. Throws `undefined_object`, or
     /// `object_not_in_prerequisite_state` if the slot is lost or belongs to another database.

@@ -118,7 +118,7 @@ std::uint64_t system_identifier(session_core& session) {
 
 bool is_abandoned(instance::shared_state& shared, std::string const& name, exec::slot_record const& slot) {
     return !shared.catalog.settled()->database(slot.database) ||
-           (slot.is_temporary && !shared.replication_slots.holder_of(name).is_temporary);
+           (slot.is_temporary && !shared.replication_slots->holder_of(name).is_temporary);
 }
 
 namespace {
@@ -149,7 +149,7 @@ void commit_new_slot(session_core& session, exec::sql_transaction& transaction, 
                      exec::slot_record const& slot) {
     transaction.put(exec::slot_key(name), codec::pack(slot));
     session.claims.has_temporary_slots |= slot.is_temporary;
-    session.shared.replication_slots.set_temporary(name, slot.is_temporary);
+    session.shared.replication_slots->set_temporary(name, slot.is_temporary);
     commit_slot_change(session, transaction);
 }
 
@@ -196,11 +196,11 @@ void drop_slot(session_core& session, std::string const& name, bool waits) {
     existing_slot(session, transaction.latest_view(), name);
     transaction.erase(exec::slot_key(name));
     commit_slot_change(session, transaction);
-    session.shared.replication_slots.set_temporary(name, false);
+    session.shared.replication_slots->set_temporary(name, false);
 }
 
 active_slot::active_slot(session_core& session, std::string name) : session_(session), name_(std::move(name)) {
-    if (std::int32_t const holder = session.shared.replication_slots.acquire(name_, session.number()))
+    if (std::int32_t const holder = session.shared.replication_slots->acquire(name_, session.number()))
         throw error(errc::object_in_use, slot_title(name_) + " is active for PID " + std::to_string(holder));
 }
 

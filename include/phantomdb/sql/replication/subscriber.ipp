@@ -3,6 +3,7 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/replication/change_applier.hpp>
 #include <phantomdb/sql/replication/subscriber.hpp>
 #include <phantomdb/sql/session/statement_text.hpp>

@@ -87,7 +87,7 @@ void fill_replication_slots(system_rows& rows) {
     for (replication::slot_status const& slot : replication::measure_slots(shared)) {
         auto const database = shared.catalog.current()->database(slot.record.database);
         if (!database) continue;
-        std::int64_t const holder = shared.replication_slots.holder_of(slot.name).session;
+        std::int64_t const holder = shared.replication_slots->holder_of(slot.name).session;
         std::string const lsn = replication::lsn_bytes(slot.record.confirmed);
         char const* const status = slot.record.is_lost ? "lost" : slot.exceeds_limit() ? "unreserved" : "reserved";
         rows.add(slot.name, replication::output_plugin, "logical", database->id, database->name,

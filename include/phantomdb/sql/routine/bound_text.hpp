@@ -5,6 +5,7 @@
 #include <phantomdb/sql/routine/program.hpp>
 #include <phantomdb/sql/routine/variable_collation.hpp>
 #include <phantomdb/sql/routine/variable_domain.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/table/row_program.hpp>
 
 #include <algorithm>

@@ -10,6 +10,7 @@
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>
 #include <phantomdb/sql/routine/bound_text.hpp>
+#include <phantomdb/sql/session/portal.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <array>

@@ -13,6 +13,7 @@
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/portal_rows.hpp>
+#include <phantomdb/sql/session/session_audit.hpp>
 
 #include <boost/container/small_vector.hpp>
 
@@ -120,7 +121,7 @@ std::string run_nested_utility(session_core& session, prepared_statement const& 
                                std::span<nullable_datum const> parameters, result_sink& sink) {
     require_nestable(session, prepared.node());
     auto const before = session.context().catalog;
-    std::string tag = session.audit.utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
+    std::string tag = session.audit->utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
     if (session.output.kept_notices == nullptr) session.finish_edit();
     if (session.context().catalog == before) return tag;
     ++session.routines.nested_definitions;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 #include <optional>
 #include <span>

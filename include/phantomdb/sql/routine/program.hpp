@@ -4,7 +4,9 @@
 #pragma once
 
 #include <phantomdb/sql/bind/call_site.hpp>
+#include <phantomdb/sql/bind/variables.hpp>
 #include <phantomdb/sql/bind/whole_record.hpp>
+#include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/routine/conditions.hpp>
 #include <phantomdb/sql/session/core.hpp>
 

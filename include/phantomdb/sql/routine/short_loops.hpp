@@ -7,6 +7,7 @@
 #include <phantomdb/plan/expression_facts.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 #include <algorithm>
 #include <cstddef>

@@ -11,6 +11,7 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/table/trigger_events.hpp>
+#include <phantomdb/table/writer.hpp>
 
 #include <cstdint>
 #include <memory>

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/instance/sagas/control.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/sagas/json_forms.hpp>
 #include <phantomdb/sql/sagas/rights.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
@@ -263,7 +264,7 @@ void drop_sagas_of_database(session_context& session, schema::object_id database
         if (!force) sagas::require_all_over(transaction.latest_view(), seen, hint);
         // A little later: no more steps begin once the lock is waited for.
         auto const alarm =
-            !force ? statement_timer::alarm() : session.shared.timer.set(std::chrono::milliseconds(100), stop_workers);
+            !force ? statement_timer::alarm() : session.shared.timer->set(std::chrono::milliseconds(100), stop_workers);
         if (auto const saga = sagas::lock_definition(transaction, database, seen.name))
             sagas::erase_saga(transaction, *saga, force, hint);
     }

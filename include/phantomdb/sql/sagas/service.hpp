@@ -5,6 +5,7 @@
 #include <phantomdb/instance/sagas/worker_pool.hpp>
 #include <phantomdb/query/function.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 
 #include <optional>
 #include <span>

@@ -3,8 +3,11 @@
 
 #include <phantomdb/base/cancellation.hpp>
 #include <phantomdb/functions/json_build.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/routine/triggers.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/portal.hpp>
 #include <phantomdb/value/document.hpp>
 #include <phantomdb/value/document_edit.hpp>
 
@@ -154,15 +157,15 @@ private:
         session_core& session = *session_;
         session.watch.become_idle();
         session.numbers_taken = {};
-        if (has_set || !session.advisory.empty() || session.temporary.schema_id() != 0 ||
+        if (has_set || session.holds_advisory_locks() || session.temporary.schema_id() != 0 ||
             !session.client.portals.empty() || !session.client.prepared.empty() ||
-            !session.notifications.channels().empty())
+            !session.notifications->channels().empty())
             replace_session(nullptr);
     }
 
     statement_timer::alarm alarm_at(std::int64_t deadline) {
         if (deadline == 0) return {};
-        return shared_.timer.set(
+        return shared_.timer->set(
             std::chrono::milliseconds((deadline - session_->clock()) / 1000 + 1),
             [&session = *session_] { session.interrupt(mvcc::interrupt_reason::statement_timeout); });
     }

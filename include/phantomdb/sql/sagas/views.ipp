@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/instance/sagas/board.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/sagas/json_forms.hpp>
 #include <phantomdb/sql/sagas/rights.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>

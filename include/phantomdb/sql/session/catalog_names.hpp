@@ -1,10 +1,10 @@
 /// @file Defines `catalog_names`: what regclass, regtype and their kin read and print in a session. Private to the library.
 #pragma once
 
+#include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/catalog/object_lookup.hpp>
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/name_parts.hpp>
-#include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/value/object_names.hpp>
 
 #include <cstdint>

@@ -1,3 +1,4 @@
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/core.hpp>

@@ -1,10 +1,6 @@
 /// @file Defines the prepared statements and portals that a session keeps for its client. Private to the library.
 #pragma once
 
-#include <phantomdb/base/arena.hpp>
-#include <phantomdb/sql/session.hpp>
-#include <phantomdb/sql/session/portal.hpp>
-#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
 
 #include <atomic>
@@ -13,9 +9,11 @@
 #include <map>
 #include <memory>
 #include <string>
-#include <vector>
 
 namespace phantomdb::sql {
+
+class portal;
+class prepared_statement;
 
 /// The session's thread uses it. Other threads read the two counters.
 struct client_objects {

@@ -4,32 +4,38 @@
 /// that calls into statements is in dispatch/.
 #pragma once
 
-#include <phantomdb/exec/vector/dynamic_context.hpp>
 #include <phantomdb/functions/system_services.hpp>
-#include <phantomdb/instance/system/advisory_locks.hpp>
+#include <phantomdb/sql/parse/ast.hpp>
 #include <phantomdb/sql/session/client_objects.hpp>
-#include <phantomdb/sql/session/notifications.hpp>
-#include <phantomdb/sql/session/session_audit.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/session/session_origin.hpp>
 #include <phantomdb/sql/session/session_watch.hpp>
+#include <phantomdb/sql/statement_timer.hpp>
 
 #include <atomic>
-#include <chrono>
+#include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+namespace phantomdb {
+enum class transaction_state : std::uint8_t;
+}  // namespace phantomdb
+
 namespace phantomdb::sql {
 
+class session_advisory_locks;
 class session_files;
+class session_notifications;
+
+namespace monitor {
+class session_audit;
+}  // namespace monitor
 
 /// What a session holds for logical replication. The code in sql/replication/ sets it, and the session's end releases it.
 struct replication_claims {
@@ -48,7 +54,7 @@ public:
     exec::random_stream random;
     replication_claims claims;
     monitor::session_watch watch{*this};
-    monitor::session_audit audit{*this};
+    std::unique_ptr<monitor::session_audit> const audit;
 
 private:
     friend class session_files;
@@ -58,7 +64,7 @@ private:
     std::atomic<bool> terminated_{false};
 
 public:
-    session_notifications notifications{*this};
+    std::unique_ptr<session_notifications> const notifications;
     client_objects client;
     exec::taken_numbers numbers_taken;  ///< for currval
 
@@ -139,19 +145,21 @@ public:
     /// Before a statement: that the one before it ran out of time as it ended says nothing about this one.
     void forget_timeout();
 
-    std::span<std::string const> listening_channels() const override { return notifications.channels(); }
+    std::span<std::string const> listening_channels() const override;
 
     // ---- simple queries (dispatch/session.ipp, dispatch/query.ipp) ----
 
     /// Parses the text of the running simple query, which is one statement; makes it what is cached for it if `keep`.
     std::shared_ptr<prepared_statement const> parse_again(prepared_statement const& outdated, bool keep);
-    /// Nothing but the end of its session tells a client that it has lost an advisory lock.
-    struct advisory_watch final : mvcc::loss_listener {
-        explicit advisory_watch(session_core& of) : session(of) {}
-        void link_lost() noexcept override { session.interrupt(mvcc::interrupt_reason::shutdown); }
-        session_core& session;
-    } advisory_loss{*this};
-    advisory_locks advisory;
+
+    // ---- advisory locks ----
+
+    /// Returns the session's advisory locks, whose state is created on first use.
+    session_advisory_locks& advisory();
+    bool holds_advisory_locks() const;
+    void release_advisory_locks();
+
+    // ---- services for functions ----
 
     void set_server_address(std::string address) { server_address_ = std::move(address); }
     std::string_view client_endpoint() const override { return options.client_address; }
@@ -186,20 +194,15 @@ private:
     void write_last_records();
     /// Rolls back after a commit that failed with the exception being handled, and throws what the client is to hear.
     [[noreturn]] void fail_to_end(error const& wrong);
-    void report_state(transaction_state state) {
-        if (current.shown_id != 0) shared.engine.shown_ids.finish(current.shown_id, state);
-    }
+    void report_state(transaction_state state);
     void end_transaction();
     void forget_indexes();
 
-    /// Queries over the columns of one row ($1, $2, …).
-    struct row_rules {
-        std::shared_ptr<schema::table_descriptor const> table;  ///< as it was when these were made
-        prepared_statement generated, checks;
-    };
+    struct rule_queries;
+    rule_queries& cached_rules();
 
-    std::map<schema::object_id, row_rules> rules_;
-    std::map<std::string, prepared_statement> defaults_;  ///< by expression and type
+    std::unique_ptr<session_advisory_locks> advisory_;
+    std::shared_ptr<rule_queries> rules_;  // `cached_rules` creates it on first use.
     std::string server_address_;
 };
 

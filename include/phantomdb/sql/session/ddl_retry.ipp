@@ -3,6 +3,7 @@
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/ddl_retry.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
+#include <phantomdb/table/definition_locks.hpp>
 
 namespace phantomdb::sql::ddl {
 

@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/exported_snapshots.hpp>
 
@@ -63,7 +64,7 @@ std::string export_snapshot(session_core& session, exported_snapshot snapshot) {
     std::string identifier =
         fmt::format("{:08X}-{:08X}-{}", session.number(),
                     static_cast<std::uint32_t>(session.shared.shard->random_number()), session.current.exported.size());
-    snapshot_registry& registry = session.shared.exports;
+    snapshot_registry& registry = *session.shared.exports;
     std::lock_guard const hold(registry.mutex);
     if (session.current.exported.size() == 1)
         std::erase_if(registry.snapshots, [](auto const& entry) { return entry.second.expired(); });
@@ -87,7 +88,7 @@ void import_snapshot(session_core& session, std::string const& identifier) {
     auto const refusal = [](char const* message) { return error(errc::feature_not_supported, message); };
     if (session.modes.level == mvcc::isolation::read_committed)
         throw refusal("a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ");
-    auto const snapshot = find_exported(session.shared.exports, identifier);
+    auto const snapshot = find_exported(*session.shared.exports, identifier);
     if (session.modes.level == mvcc::isolation::serializable) {
         if (!snapshot->is_serializable)
             throw refusal("a serializable transaction cannot import a snapshot from a non-serializable transaction");

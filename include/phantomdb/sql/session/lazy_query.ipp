@@ -2,10 +2,12 @@
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/env/pausable_thread.hpp>
 #include <phantomdb/plan/side_effects.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/format_uses.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
+#include <phantomdb/table/writer.hpp>
 #include <phantomdb/value/compare.hpp>
 
 #include <algorithm>

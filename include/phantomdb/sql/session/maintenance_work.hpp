@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/mvcc/store_services.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>

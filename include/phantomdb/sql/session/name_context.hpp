@@ -1,12 +1,12 @@
 /// @file Defines `name_context`, by which a session resolves names and checks privileges. Private to the library.
 #pragma once
 
+#include <phantomdb/catalog/name_space.hpp>
 #include <phantomdb/functions/call_context.hpp>
+#include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/settings.hpp>
 #include <phantomdb/instance/transaction_context.hpp>
 #include <phantomdb/schema/catalog.hpp>
-#include <phantomdb/sql/bind/binder.hpp>
-#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session.hpp>
 #include <phantomdb/sql/session/catalog_names.hpp>
 #include <phantomdb/sql/session/temporary_objects.hpp>
@@ -18,6 +18,8 @@
 #include <string_view>
 
 namespace phantomdb::sql {
+
+struct bind_context;
 
 /// The roles from which a session's current role derives.
 struct session_authorization {

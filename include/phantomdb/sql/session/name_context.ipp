@@ -3,6 +3,7 @@
 #include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/role_rights.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/session/name_context.hpp>
 
 #include <algorithm>
@@ -16,7 +17,7 @@ name_context::name_context(session_core& core, instance::shared_state& where, se
       options(std::move(wanted)),
       objects(core),
       temporary(core),
-      own_context_(where.engine, where.catalog.current()),
+      own_context_(where.engine, where.catalog, where.catalog.current()),
       warn_of_types_(std::move(warn_of_types)) {}
 
 // ---- names ----

@@ -1,6 +1,7 @@
 #include <phantomdb/env/memory_gauge.hpp>
 #include <phantomdb/instance/system/notification_limits.hpp>
 #include <phantomdb/mvcc/notice_keys.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/notifications.hpp>
 
@@ -8,7 +9,7 @@
 
 namespace phantomdb::sql {
 
-notification_hub& session_notifications::hub() const { return session_.shared.notifications; }
+notification_hub& session_notifications::hub() const { return *session_.shared.notifications; }
 
 // ---- within a transaction ----
 

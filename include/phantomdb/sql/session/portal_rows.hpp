@@ -5,6 +5,7 @@
 #include <phantomdb/sql/session/cursor_origin.hpp>
 #include <phantomdb/sql/session/kept_rows.hpp>
 #include <phantomdb/sql/session/lazy_query.hpp>
+#include <phantomdb/sql/session/portal.hpp>
 
 #include <cstdint>
 #include <functional>

@@ -1,4 +1,5 @@
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/session/reader_barriers.hpp>
 #include <phantomdb/table/table_locks.hpp>

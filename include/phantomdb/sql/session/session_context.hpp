@@ -6,8 +6,7 @@
 #include <phantomdb/sql/session/routine_state.hpp>
 #include <phantomdb/sql/session/statement_context.hpp>
 #include <phantomdb/sql/session/transaction_parts.hpp>
-#include <phantomdb/table/definition_locks.hpp>
-#include <phantomdb/table/writer.hpp>
+#include <phantomdb/table/writer_surroundings.hpp>
 
 #include <cstdint>
 #include <functional>
@@ -17,6 +16,11 @@
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace phantomdb::exec {
+class partition_tree;
+class sequence_access;
+}  // namespace phantomdb::exec
 
 namespace phantomdb::sql {
 
@@ -70,7 +74,7 @@ public:
     /// A transaction beside the session's own, which writes where that one would.
     exec::sql_transaction begin_apart(mvcc::transaction_options how = {}) const;
     /// As the transaction uses them.
-    exec::sequence_access sequences() const { return {shared.sequences, *transaction()}; }
+    exec::sequence_access sequences() const;
 
     // ---- schema changes: one edit for each statement ----
 

@@ -7,8 +7,8 @@
 #pragma once
 
 #include <phantomdb/base/error.hpp>
-#include <phantomdb/exec/vector/any_operator.hpp>
-#include <phantomdb/sql/session/plan_observer.hpp>
+#include <phantomdb/exec/vector/operator_clock.hpp>
+#include <phantomdb/exec/vector/operator_counters.hpp>
 #include <phantomdb/sql/session/statement_text.hpp>
 
 #include <atomic>
@@ -18,6 +18,12 @@
 #include <string>
 #include <vector>
 
+namespace phantomdb::exec {
+class chunk_sink;
+struct call_context;
+struct statement_state;
+}  // namespace phantomdb::exec
+
 namespace phantomdb::sql {
 struct compiled_query;
 class prepared_statement;
@@ -25,6 +31,8 @@ class session_core;
 }  // namespace phantomdb::sql
 
 namespace phantomdb::sql::monitor {
+
+class plan_observer;
 
 enum class session_phase : std::uint8_t { idle, active, in_transaction, aborted };
 enum class wait_kind : std::uint8_t { nothing, client, lock, io, cluster, sleep };

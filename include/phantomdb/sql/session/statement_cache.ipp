@@ -1,5 +1,6 @@
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/prepared_statement.hpp>
 #include <phantomdb/sql/session/statement_cache.hpp>
 
 #include <algorithm>

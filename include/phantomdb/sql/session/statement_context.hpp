@@ -4,7 +4,7 @@
 #include <phantomdb/base/arena.hpp>
 #include <phantomdb/sql/parse/literal_scan.hpp>
 #include <phantomdb/sql/session.hpp>
-#include <phantomdb/table/writer.hpp>
+#include <phantomdb/table/relation_usage.hpp>
 
 #include <cstdint>
 #include <set>

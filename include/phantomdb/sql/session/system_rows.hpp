@@ -3,6 +3,7 @@
 
 #include <phantomdb/catalog/catalog_text.hpp>
 #include <phantomdb/catalog/function_ids.hpp>
+#include <phantomdb/catalog/object_rights.hpp>
 #include <phantomdb/catalog/relation_choice.hpp>
 #include <phantomdb/catalog/system_table_list.hpp>
 #include <phantomdb/exec/vector/chunk.hpp>

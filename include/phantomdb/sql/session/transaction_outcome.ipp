@@ -1,4 +1,5 @@
 #include <phantomdb/cluster/replica.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/table/leader_questions.hpp>
 

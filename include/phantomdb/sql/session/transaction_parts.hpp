@@ -3,7 +3,7 @@
 
 #include <phantomdb/instance/transaction_context.hpp>
 #include <phantomdb/sql/session/open_large_objects.hpp>
-#include <phantomdb/sql/usage_statistics.hpp>
+#include <phantomdb/sql/table_changes.hpp>
 
 #include <chrono>
 #include <cstddef>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/env/worker_pool.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 
 #include <algorithm>
@@ -14,7 +15,7 @@ inline env::worker_quota worker_quota_of(session_context const& session, std::si
                                    ? settings.workers_in_all
                                    : std::min(settings.workers_in_all, env::worker_pool::spare_processors());
     if (per_team == 0 || in_all == 0) return {};
-    return {&session.shared.workers, per_team, in_all};
+    return {session.shared.workers.get(), per_team, in_all};
 }
 
 inline env::worker_quota query_workers(session_context const& session) {

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 

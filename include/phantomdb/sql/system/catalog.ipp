@@ -27,6 +27,7 @@
 #include <phantomdb/sql/system/routine_rows.hpp>
 #include <phantomdb/sql/system/session_tables.hpp>
 #include <phantomdb/sql/system/text_search.hpp>
+#include <phantomdb/table/remote_counters.hpp>
 #include <phantomdb/value/array.hpp>
 
 namespace phantomdb::sql {

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/debug/commands.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/define/standard_body.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/large_objects/functions.hpp>
 #include <phantomdb/sql/maintenance.hpp>
 #include <phantomdb/sql/models/functions.hpp>
@@ -14,6 +15,8 @@
 #include <phantomdb/sql/routine/invoke.hpp>
 #include <phantomdb/sql/sagas/service.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/notifications.hpp>
+#include <phantomdb/sql/session/session_advisory_locks.hpp>
 #include <phantomdb/sql/session/transaction_outcome.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/shards/cluster_starter.hpp>
@@ -21,6 +24,7 @@
 #include <phantomdb/sql/system/password_hashes.hpp>
 #include <phantomdb/sql/system/security_functions.hpp>
 #include <phantomdb/sql/system/session_information.hpp>
+#include <phantomdb/sql/usage_statistics.hpp>
 
 namespace phantomdb::sql {
 
@@ -77,8 +81,8 @@ public:
                 return call_security_function(session_, which, arguments_, context_.memory);
 
             case function_id::pg_notify:
-                return session_.notifications.notify(text_or_empty(0), text_or_empty(1)), made("");
-            case function_id::pg_notification_queue_usage: return datum{session_.notifications.queue_usage()};
+                return session_.notifications->notify(text_or_empty(0), text_or_empty(1)), made("");
+            case function_id::pg_notification_queue_usage: return datum{session_.notifications->queue_usage()};
             case function_id::format_type:
             case function_id::pg_get_partkeydef:
             case function_id::pg_get_partition_constraintdef:
@@ -116,7 +120,7 @@ public:
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_ADVISORY_FUNCTIONS(X)
 #undef X
-                return session_.advisory.call(which, arguments_,
+                return session_.advisory().locks.call(which, arguments_,
                                               {*this, caller_.transaction(), lock_timeout(), &session_.cancel});
 
 #define X(enumerator, ...) case function_id::enumerator:
@@ -135,7 +139,7 @@ public:
             case function_id::pg_stat_reset_table:
                 require_right_to_call(which);
                 if (which == function_id::pg_stat_reset) reset_statistics();
-                else session_.shared.usage.forget(oid(0));
+                else session_.shared.usage->forget(oid(0));
                 return made("");
             case function_id::reset_statements:
             case function_id::reset_statements_role:
@@ -235,7 +239,7 @@ private:
     }
 
     void reset_statistics() {
-        session_.shared.usage.reset(session_.database, session_.clock(), [&](schema::object_id id) {
+        session_.shared.usage->reset(session_.database, session_.clock(), [&](schema::object_id id) {
             for (auto const& [table_id, table] : catalog_.tables()) {
                 auto home = catalog_.schema(table->schema);
                 if (!home || home->database != session_.database) continue;
@@ -341,7 +345,7 @@ private:
         if (!session_.routing().serves) return nullptr;
         auto link = session_.shared.shard->link_to_leader();
         link->patience = std::chrono::milliseconds(session_.settings.active().cluster_timeout_ms);
-        link->watch(session_.advisory_loss, owner);
+        link->watch(session_.advisory(), owner);
         return link;
     }
     std::uint64_t lock_epoch() const override { return session_.shared.shard->epoch(); }

@@ -1,6 +1,7 @@
 /// @file Fills the tables with what information_schema shows and pg_catalog lacks. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/bind/binder.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
 #include <phantomdb/sql/parse/parser.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>

@@ -1,5 +1,7 @@
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/session_context.hpp>
 #include <phantomdb/sql/statistics/column_group.hpp>
+#include <phantomdb/sql/statistics/table_statistics.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
 #include <phantomdb/value/array.hpp>
 #include <phantomdb/value/compare.hpp>
@@ -24,7 +26,7 @@ table_statistics::sample shown_sample(system_rows& rows, schema::table_descripto
     session_context& session = rows.session;
     if (table.id < schema::first_user_id || !may_see_any_column(session, table)) return nullptr;
     auto const committed = committed_rows(session, table.id);
-    table_statistics& all = session.shared.statistics;
+    table_statistics& all = *session.shared.statistics;
     auto sample = committed ? all.shown(session.core(), *session.layouts.of(rows.catalog.table(table.id)), *committed)
                             : all.known(table.id);
     if (!sample || sample->looked_at == 0 || sample->columns.size() > table.columns.size()) return nullptr;

@@ -1,6 +1,7 @@
 /// @file Fills the `pg_stat_progress_…` views. Private to the library.
 #pragma once
 
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/activity.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 

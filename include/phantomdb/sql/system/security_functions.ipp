@@ -5,6 +5,7 @@
 #include <phantomdb/instance/encryption.hpp>
 #include <phantomdb/sql/access/client_identity.hpp>
 #include <phantomdb/sql/backups/service.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/system/security_functions.hpp>
 #include <phantomdb/value/json.hpp>
 

@@ -4,6 +4,7 @@
 #include <phantomdb/mvcc/held_records.hpp>
 #include <phantomdb/schema/temporary_schema.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/session/portal.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/value/array.hpp>
 

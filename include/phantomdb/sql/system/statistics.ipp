@@ -1,4 +1,5 @@
 #include <phantomdb/mvcc/store_services.hpp>
+#include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/sql/session/system_rows.hpp>
 #include <phantomdb/sql/system/planner_statistics.hpp>
@@ -30,13 +31,13 @@ std::uint64_t live_rows(system_rows& rows, schema::object_id table) {
 std::uint64_t dead_rows(system_rows& rows, schema::object_id table) {
     if (table < schema::first_user_id) return 0;
     auto const& shard = *rows.session.shared.shard;
-    return rows.session.shared.usage.dead_rows(table, shard.view().base().buried(table), shard.checkpoints());
+    return rows.session.shared.usage->dead_rows(table, shard.view().base().buried(table), shard.checkpoints());
 }
 
 /// What scans through all of a table's indexes come to.
 exec::relation_usage through_indexes(system_rows& rows, schema::table_descriptor const& table) {
     exec::relation_usage sum;
-    for (auto const& index : table.indexes) sum += rows.session.shared.usage.relation(index.id);
+    for (auto const& index : table.indexes) sum += rows.session.shared.usage->relation(index.id);
     return sum;
 }
 
@@ -44,7 +45,7 @@ template <owned_by Which>
 void fill_stat_tables(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         if (!is_shown<Which>(table)) return;
-        auto const counted = rows.session.shared.usage.relation(table.id);
+        auto const counted = rows.session.shared.usage->relation(table.id);
         auto const indexes = through_indexes(rows, table);
         nullable_datum index_scans, fetched;
         if (!table.indexes.empty()) {
@@ -64,7 +65,7 @@ void fill_stat_indexes(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         if (!is_shown<Which>(table)) return;
         for (auto const& index : table.indexes) {
-            auto const counted = rows.session.shared.usage.relation(index.id);
+            auto const counted = rows.session.shared.usage->relation(index.id);
             rows.add(table.id, index.id, table.schema_name, table.name, index.name, counted.scans, counted.rows_read,
                      counted.rows_read);
         }
@@ -83,7 +84,7 @@ void fill_statio_tables(system_rows& rows) {
             index_reads = datum{static_cast<std::int64_t>(indexes.reads)};
             index_hits = datum{static_cast<std::int64_t>(indexes.hits)};
         }
-        auto const counted = rows.session.shared.usage.relation(table.id);
+        auto const counted = rows.session.shared.usage->relation(table.id);
         rows.add(table.id, table.schema_name, table.name, counted.reads, counted.hits, index_reads, index_hits, nullptr,
                  nullptr, nullptr, nullptr);
     });
@@ -94,7 +95,7 @@ void fill_statio_indexes(system_rows& rows) {
     rows.each_table([&](schema::table_descriptor const& table) {
         if (!is_shown<Which>(table)) return;
         for (auto const& index : table.indexes) {
-            auto const counted = rows.session.shared.usage.relation(index.id);
+            auto const counted = rows.session.shared.usage->relation(index.id);
             rows.add(table.id, index.id, table.schema_name, table.name, index.name, counted.reads, counted.hits);
         }
     });
@@ -103,7 +104,7 @@ void fill_statio_indexes(system_rows& rows) {
 void fill_stat_database(system_rows& rows) {
     auto deadlocks = rows.session.shared.monitored->troubles().deadlocks;
     for (auto const& [id, one] : rows.catalog.databases()) {
-        auto const counted = rows.session.shared.usage.database(id);
+        auto const counted = rows.session.shared.usage->database(id);
         std::int64_t connected = 0;
         {
             std::lock_guard hold(rows.session.shared.sessions_mutex);
