@@ -206,7 +206,7 @@ private:
 };
 
 /// The same as `copy_import` for the binary form.
-std::uint64_t import_binary_copy(session_core& session, std::string const& table, std::size_t columns,
+std::uint64_t import_binary_copy(session_context& session, std::string const& table, std::size_t columns,
                                  copy_target& target, result_sink& from, work_report& report) {
     binary_copy_reader reader(columns);
     std::vector<copy_field> fields;

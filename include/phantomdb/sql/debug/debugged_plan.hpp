@@ -17,7 +17,7 @@ namespace phantomdb::sql::debug {
 inline constexpr std::size_t sample_rows_max = 20;
 
 /// As EXPLAIN lists them, but with tables before their aliases: "Seq Scan on plays p".
-std::vector<plan::listed_operator> operators_of(session_core const& session, compiled_query const& query);
+std::vector<plan::listed_operator> operators_of(name_context const& session, compiled_query const& query);
 
 struct debugged_operator : plan::listed_operator {
     bool passes_chunks = false;  ///< the inner side of a lookup join does not

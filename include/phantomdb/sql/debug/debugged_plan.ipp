@@ -17,7 +17,7 @@ namespace phantomdb::sql::debug {
 namespace {
 
 /// The rights for a statement are not enough to see its inside: a view may hide rows, and UPDATE carries whole rows.
-void require_sight(session_core const& session, compiled_query const& query) {
+void require_sight(session_context const& session, compiled_query const& query) {
     if (session.is_superuser()) return;
     query::query_view const q = query.bound.query.view();
     std::set<query::node> targets;
@@ -78,7 +78,7 @@ void add_table_names(plan::explained_node& line, compiled_query const& query) {
 
 }  // namespace
 
-std::vector<plan::listed_operator> operators_of(session_core const& session, compiled_query const& query) {
+std::vector<plan::listed_operator> operators_of(name_context const& session, compiled_query const& query) {
     plan::explained_node root = explained_plan(session, query);
     add_table_names(root, query);
     return plan::list_operators(root);

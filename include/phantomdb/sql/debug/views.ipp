@@ -89,7 +89,7 @@ void fill_running_plans(system_rows& rows) {
     for (auto const& [pid, progress, text_hides_strings] : seen) {
         std::vector<plan::listed_operator> list;
         try {
-            list = debug::operators_of(rows.session.core(), *progress.query);
+            list = debug::operators_of(rows.session, *progress.query);
         } catch (error const& wrong) {  // a constant of a type that only the other session knows yet
             if (wrong.code == errc::query_canceled) throw;
         }

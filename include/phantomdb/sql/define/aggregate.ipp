@@ -69,7 +69,7 @@ std::string aggregate_loop(session_context& session, schema::routine_descriptor 
 
 }  // namespace
 
-std::shared_ptr<program> compile_aggregate(session_core& session, schema::routine_descriptor const& entry,
+std::shared_ptr<program> compile_aggregate(session_context& session, schema::routine_descriptor const& entry,
                                            call_site const& site) {
     auto const input = [&](std::size_t i) { return site.resolved(entry.parameters[i].declared).value_type(); };
     bool const has_records = entry.parameters.size() != 1 || is_array(input(0).id);

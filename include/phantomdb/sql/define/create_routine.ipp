@@ -324,7 +324,7 @@ std::string create_routine(session_context& session, prepared_statement const& p
     if (is_model_language(entry.language)) {
         sql_type const written =
             node["returnType"] ? pl::declared_type_of(node["returnType"], text, session.names()).type : sql_type();
-        check_model_routine(session.core(), entry, written);
+        check_model_routine(session, entry, written);
     }
 
     store_routine(session, entry, node.flag("replace"));

@@ -51,7 +51,7 @@ private:
 };
 
 /// The comment that each touched address has afterwards; empty: none.
-std::map<schema::comment_address, std::string> comments_after(session_core& session,
+std::map<schema::comment_address, std::string> comments_after(name_context& session,
                                                               description_changes const& changes) {
     std::set<schema::comment_address> taken;
     each_description(session.catalog(), session.database, [&](auto const& address, std::string const&) {
@@ -72,7 +72,7 @@ std::map<schema::comment_address, std::string> comments_after(session_core& sess
     return comments;
 }
 
-void store_comments(session_core& session, std::map<schema::comment_address, std::string> const& comments) {
+void store_comments(session_context& session, std::map<schema::comment_address, std::string> const& comments) {
     schema::catalog_edit& edit = session.edit();
     auto strays = comments;
     each_commented_object(session.catalog(), session.database, [&](auto const& object) {

@@ -17,7 +17,7 @@ namespace phantomdb::sql {
 
 namespace {
 
-schema::object_id oldest_superuser(session_core const& session) {
+schema::object_id oldest_superuser(name_context const& session) {
     for (auto const& [id, role] : session.catalog().roles()) {
         if (role->superuser) return id;
     }
@@ -29,7 +29,7 @@ std::string comment_of_claim(cluster::node_id node) {
 }
 
 /// A single server's schemas have no claim, so in a cluster that began as that server, all later ones need one.
-cluster::node_id first_node_of(session_core const& session) {
+cluster::node_id first_node_of(name_context const& session) {
     return session.shared.replica ? read_first_node(session.shared.shard->view()) : raft::nobody;
 }
 

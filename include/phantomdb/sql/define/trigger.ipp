@@ -269,7 +269,7 @@ bool trigger_names_column(schema::table_descriptor const& table, schema::trigger
 
 bound_statement bind_over_trigger_rows(session_context& session, parsed_script const& query, schema::object_id table,
                                        bool is_stored) {
-    auto const code = pl::compile_condition(session.core(), "true", table);
+    auto const code = pl::compile_condition(session, "true", table);
     code->is_definition = is_stored;
     pl::bound_text rows(*code, code->texts.front(),
                         std::vector(code->variables.size(), code->variables[pl::program::new_row].shape));

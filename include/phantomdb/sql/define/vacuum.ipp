@@ -80,7 +80,7 @@ void check_columns(schema::table_descriptor const& table, ast_list columns) {
     }
 }
 
-std::uint64_t rows_of(session_core& session, schema::object_id table) {
+std::uint64_t rows_of(name_context& session, schema::object_id table) {
     std::string from, to;
     schema::append_id(from, table);
     schema::append_id(to, table + 1);
@@ -157,7 +157,7 @@ void vacuum_table(session_core& session, std::shared_ptr<schema::table_descripto
     }
 }
 
-bool may_maintain(session_core& session, schema::table_descriptor const& table) {
+bool may_maintain(name_context& session, schema::table_descriptor const& table) {
     schema::catalog const& now = session.catalog();
     return owns(now, session.role, guarded_object_of(now, table)) ||
            owns(now, session.role, guarded_object_of(now, *now.database(session.database)));

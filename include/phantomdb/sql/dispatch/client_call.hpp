@@ -17,7 +17,7 @@ struct session::state : session_core {
 };
 
 /// Returns an error that names the memory limit and what uses it.
-error out_of_memory_error(session_core const& session);
+error out_of_memory_error(name_context const& session);
 
 /// Puts the sink in place for the length of a call, and turns whatever goes wrong into an `error`.
 template <class Work>

@@ -46,7 +46,7 @@ std::shared_ptr<storage::spill_account> open_spill_account(name_context const& s
 
 }  // namespace
 
-error out_of_memory_error(session_core const& session) {
+error out_of_memory_error(name_context const& session) {
     env::memory_gauge::exemption const for_the_message;
     return error(errc::out_of_memory, "out of memory")
         .with_detail(fmt::format("The limit is {} MB. Without this statement, the process uses {} MB, including {} MB "
@@ -220,7 +220,7 @@ std::optional<statement_timer::alarm> session_core::limit_time() {
     auto const limit = settings.active().statement_timeout_ms;
     if (limit <= 0) return std::nullopt;
     return shared.timer->set(std::chrono::milliseconds(limit),
-                            [this] { interrupt(mvcc::interrupt_reason::statement_timeout); });
+                             [this] { interrupt(mvcc::interrupt_reason::statement_timeout); });
 }
 
 void session_core::forget_timeout() {

@@ -215,7 +215,7 @@ void add_fragment_lines(plan::explained_node& root, session_core const& session,
 
 }  // namespace
 
-plan::explained_node explained_plan(session_core const& session, compiled_query const& query) {
+plan::explained_node explained_plan(name_context const& session, compiled_query const& query) {
     auto named = [&](plan::node table, plan::node index) {
         auto const& indexes = query.tables[static_cast<std::size_t>(table)].layout->table->indexes;
         return index >= 0 && static_cast<std::size_t>(index) < indexes.size()
@@ -235,7 +235,7 @@ type_id type_of_plan(ast explain) {
     return type;
 }
 
-std::string plan_of_run(session_core const& session, compiled_query const& query, counted_run const& run) {
+std::string plan_of_run(name_context const& session, compiled_query const& query, counted_run const& run) {
     constexpr std::size_t most_nodes = 200, most_expressions = 10'000, most_bytes = 64 << 10;
     if (query.plan.nodes.size() > most_nodes || query.bound.query.expressions.size() > most_expressions) return {};
     plan::explained_node root = explained_plan(session, query);

@@ -159,7 +159,7 @@ namespace {
 
 /// Returns the snapshot whose cache the next statements will use, if that is known. The cache of one log serves older
 /// and newer snapshots too, but with several Raft groups it lasts for one snapshot.
-std::optional<storage::database_snapshot> snapshot_for_read_ahead(session_core const& session) {
+std::optional<storage::database_snapshot> snapshot_for_read_ahead(session_context const& session) {
     if (session.shared.shard->router() == nullptr) return session.shared.shard->newest();
     if (!session.transaction() || session.modes.level == mvcc::isolation::read_committed ||
         !session.current.statement_ran)

@@ -35,7 +35,7 @@ std::uint64_t compiled_query::run(exec::statement_state& state, exec::call_conte
     return executable->run(state, call, sink);
 }
 
-cluster::placed_rows const* holders_of(session_core const& session, exec::sql_view const& view) {
+cluster::placed_rows const* holders_of(name_context const& session, exec::sql_view const& view) {
     cluster::placed_rows const* const holders = cluster::placed_rows_of(view.base());
     if (holders == nullptr || holders->has_all_here()) return nullptr;
     return session.settings.active().spreads_queries && !view.is_tracked() ? holders : nullptr;

@@ -371,7 +371,7 @@ void session_core::fail() {
 }
 
 savepoint session_core::now(std::string name) {
-    return {context_->make_savepoint(), std::move(name),      settings.mark(),        current.changed, modes.read_only,
+    return {context_->make_savepoint(), std::move(name),       settings.mark(),        current.changed, modes.read_only,
             modes.deferrable,           notifications->mark(), routines.trigger_clock, audit->mark()};
 }
 
@@ -401,7 +401,7 @@ void session_core::undo_to(savepoint const& where) {
 
 namespace {
 
-savepoint* find_savepoint(session_core& session, std::string_view name) {
+savepoint* find_savepoint(session_context& session, std::string_view name) {
     for (auto at = session.current.savepoints.rbegin(); at != session.current.savepoints.rend(); ++at) {
         if (at->name == name) return &*at;
     }
@@ -422,7 +422,7 @@ void set_isolation(session_core& session, std::string_view name) {
     if (session.transaction()) session.take_first_snapshot();
 }
 
-void set_read_only(session_core& session, bool read_only) {
+void set_read_only(session_context& session, bool read_only) {
     if (!read_only && session.modes.read_only) {
         if (!session.current.savepoints.empty() && session.current.savepoints.back().read_only) {
             throw error(errc::active_sql_transaction,
@@ -441,7 +441,7 @@ void set_read_only(session_core& session, bool read_only) {
     if (session.transaction()) session.transaction()->set_read_only(read_only);
 }
 
-void set_deferrable(session_core& session, bool deferrable) {
+void set_deferrable(session_context& session, bool deferrable) {
     if (!session.current.savepoints.empty()) {
         throw error(errc::active_sql_transaction,
                     "SET TRANSACTION [NOT] DEFERRABLE cannot be called within a subtransaction");

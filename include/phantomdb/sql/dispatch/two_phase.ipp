@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t longest_transaction_name = 199;
 
 /// Whether the transaction has written or defined something that ends with its session.
-bool has_changed_temporary_objects(session_core const& session) {
+bool has_changed_temporary_objects(name_context const& session) {
     schema::object_id const home = session.temporary.schema_id();
     if (home == 0) return false;
     auto const is_temporary_table = [&](schema::object_id id) {

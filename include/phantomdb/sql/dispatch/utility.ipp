@@ -79,7 +79,7 @@ std::string setting_list(ast node, std::string_view name, std::string_view text)
     return value;
 }
 
-void warn_if_vain(session_core& session, std::string_view name, std::string_view value) {
+void warn_if_vain(session_context& session, std::string_view name, std::string_view value) {
     auto const* const definition = find_setting(name);
     if (!definition || !definition->is_vain(value)) return;
     session.note(severity::warning, errc::feature_not_supported,

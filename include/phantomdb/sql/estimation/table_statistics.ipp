@@ -19,14 +19,14 @@ namespace phantomdb::sql {
 
 namespace {
 
-double numeric_setting(session_core const& session, std::string_view name) {
+double numeric_setting(name_context const& session, std::string_view name) {
     std::string const text = session.settings.raw(name);
     double number = 0;
     float_from_chars(text.data(), text.data() + text.size(), number);
     return number;
 }
 
-bool are_many_changes(session_core const& session, std::uint64_t changes, std::uint64_t rows) {
+bool are_many_changes(name_context const& session, std::uint64_t changes, std::uint64_t rows) {
     return static_cast<double>(changes) >
            numeric_setting(session, "autovacuum_analyze_threshold") +
                numeric_setting(session, "autovacuum_analyze_scale_factor") * static_cast<double>(rows);
@@ -39,7 +39,7 @@ bool awaits_analysis(table_sample const& sample) {
 }
 
 /// The newest committed rows, unless definitions have changed since the session read them.
-std::optional<exec::sql_view> newest_rows(session_core const& session) {
+std::optional<exec::sql_view> newest_rows(name_context const& session) {
     std::optional<exec::sql_view> rows;
     auto const take = [&] { rows = session.shared.shard->view(); };
     if (!session.shared.catalog.is_still(session.committed_catalog().version(), take)) rows.reset();
@@ -47,7 +47,7 @@ std::optional<exec::sql_view> newest_rows(session_core const& session) {
 }
 
 /// TRUNCATE and its kin erase spans of keys, which only the count of rows shows.
-bool has_recent_rows(session_core const& session, table_sample const& sample, exec::sql_view const& view) {
+bool has_recent_rows(session_context const& session, table_sample const& sample, exec::sql_view const& view) {
     if (was_analyzed_since(sample) || (sample.is_provisional && newest_rows(session))) return false;
     std::uint64_t const rows = counted_rows(session, view, *sample.table);
     std::uint64_t const growth = rows > sample.rows ? rows - sample.rows : sample.rows - rows;
@@ -55,7 +55,7 @@ bool has_recent_rows(session_core const& session, table_sample const& sample, ex
 }
 
 /// ANALYZE works on followers, too: where the notice cannot be committed, it holds for this node alone.
-void tell_other_nodes(session_core& session, schema::object_id table) {
+void tell_other_nodes(session_context& session, schema::object_id table) {
     if (!session.shared.replica) return;
     try {
         mvcc::transaction_options options;
@@ -91,7 +91,7 @@ struct sample_size {
 // Any role may cause a sample on demand, and all others plan with it: a session's low target must not spoil it.
 constexpr sample_size size_on_demand{10, 4, 40, 100}, size_of_analyze{40, 8, 80, 1}, size_for_objects{40, 8, 320, 100};
 
-table_sample take_sample(session_core const& session, schema::table_layout const& layout, exec::sql_view const& view,
+table_sample take_sample(session_context const& session, schema::table_layout const& layout, exec::sql_view const& view,
                          bool is_of_analyze, sampling_deadline deadline) {
     constexpr std::size_t kept_row_bytes = 256, most_kept_rows = 1 << 16;
     schema::table_descriptor const& table = *layout.table;

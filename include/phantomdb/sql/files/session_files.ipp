@@ -13,7 +13,7 @@ namespace phantomdb::sql {
 
 namespace {
 
-void send_import_notes(session_core& session, file_set const& files) {
+void send_import_notes(session_context& session, file_set const& files) {
     for (std::string& note : files.take_notes()) session.note(severity::notice, sqlstate{"00000"}, std::move(note));
 }
 

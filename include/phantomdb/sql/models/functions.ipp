@@ -8,11 +8,11 @@ namespace phantomdb::sql {
 
 namespace {
 
-exec::model_tables model_tables_of(session_core& session) {
+exec::model_tables model_tables_of(name_context& session) {
     return find_model_tables(session.catalog(), session.database);
 }
 
-shared_model model_of_routine(session_core& session, schema::routine_descriptor const& routine) {
+shared_model model_of_routine(session_context& session, schema::routine_descriptor const& routine) {
     shared_model model = find_model(model_tables_of(session), session.transaction()->view(), routine.body);
     if (model->language() == routine.language) return model;
     throw error(errc::wrong_object_type,
@@ -92,7 +92,7 @@ void drop_model(session_core& session, std::string_view name) {
                       {value({type_id::text}, datum{name})});
 }
 
-void check_model_routine(session_core& session, schema::routine_descriptor const& routine, sql_type result) {
+void check_model_routine(session_context& session, schema::routine_descriptor const& routine, sql_type result) {
     auto const is_plain = [](schema::declared_type const& declared) {
         return declared.pseudo == schema::pseudo_type() && declared.domain == 0;
     };
@@ -110,7 +110,7 @@ void check_model_routine(session_core& session, schema::routine_descriptor const
         check_model_signature(*model_of_routine(session, routine), inputs, result);
 }
 
-void call_model(session_core& session, schema::routine_descriptor const* routine, arena& memory,
+void call_model(session_context& session, schema::routine_descriptor const* routine, arena& memory,
                 exec::kernel_arguments const& work) {
     if (!session.transaction()) throw error(errc::feature_not_supported, "a model cannot run outside of a transaction");
     if (routine != nullptr) return predict(model_of_routine(session, *routine), routine->strict, memory, work);

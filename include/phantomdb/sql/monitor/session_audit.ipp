@@ -52,7 +52,7 @@ audit_entry login_entry(session_options const& who) {
     return entry;
 }
 
-audit_entry session_entry(session_core const& session) {
+audit_entry session_entry(session_context const& session) {
     audit_entry entry = login_entry(session.options);
     entry.pid = session.number();
     entry.role = session.facts.user;

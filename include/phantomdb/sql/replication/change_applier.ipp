@@ -21,7 +21,7 @@ namespace phantomdb::sql::replication {
 namespace {
 
 /// Makes a table keep the versions of its rows, as a table that a subscription writes must. Locks the table.
-void keep_versions(session_core& session, schema::object_id id) {
+void keep_versions(session_context& session, schema::object_id id) {
     ddl::until_settled(session, [&]() -> std::optional<std::string> {
         session.edit();
         session.lock_for_definition(id);

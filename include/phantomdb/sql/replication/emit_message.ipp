@@ -22,7 +22,7 @@ void put_emitted_message(exec::sql_transaction& transaction, schema::object_id d
 }
 
 /// Commits the message, if there is one, and returns the LSN at the end of that commit.
-logical_lsn commit_for_message(session_core& session, emitted_message const* message) {
+logical_lsn commit_for_message(session_context& session, emitted_message const* message) {
     std::string const key = mvcc::feed_prefix(0, mvcc::feed_part::versions) + 'm';
     // The lock outlasts the commit, so that no other session replaces the time before it is read.
     exec::sql_transaction guard = begin_slot_change(session, key);

@@ -36,14 +36,14 @@ private:
     std::string key_;
 };
 
-std::optional<origin_id> find_origin(session_core& session, std::string_view name) {
+std::optional<origin_id> find_origin(session_context& session, std::string_view name) {
     for (auto const& [id, stored_name] : stored_origins(session.transaction()->latest_view())) {
         if (stored_name == name) return id;
     }
     return std::nullopt;
 }
 
-origin_id existing_origin(session_core& session, std::string_view name) {
+origin_id existing_origin(session_context& session, std::string_view name) {
     if (auto const id = find_origin(session, name)) return *id;
     throw error(errc::undefined_object, "replication origin \"" + std::string(name) + "\" does not exist");
 }
@@ -53,7 +53,7 @@ session_origin& configured_origin(session_core& session) {
     throw error(errc::object_not_in_prerequisite_state, "no replication origin is configured");
 }
 
-void lock_origin_name(session_core& session, std::string_view name, mvcc::lock_mode mode) {
+void lock_origin_name(session_context& session, std::string_view name, mvcc::lock_mode mode) {
     if (session.routing().follows || session.transaction()->choose_leader() != nullptr)
         throw error(errc::read_only_sql_transaction,
                     "cannot change replication origins on a node that is not the leader");
@@ -63,7 +63,7 @@ void lock_origin_name(session_core& session, std::string_view name, mvcc::lock_m
 }
 
 /// Commits the origin's progress record, with a new remote LSN if one is given. The caller has claimed the origin.
-void store_origin_progress(session_core& session, origin_id id, std::optional<std::uint64_t> remote_lsn) {
+void store_origin_progress(session_context& session, origin_id id, std::optional<std::uint64_t> remote_lsn) {
     exec::sql_transaction transaction = begin_slot_change(session, origin_progress_key(0));
     auto progress = stored_progress(transaction.latest_view());
     if (!progress.contains(id) &&
@@ -77,7 +77,7 @@ void store_origin_progress(session_core& session, origin_id id, std::optional<st
     commit_slot_change(session, transaction);
 }
 
-origin_id create_origin(session_core& session, std::string const& name) {
+origin_id create_origin(session_context& session, std::string const& name) {
     if (name.starts_with("pg_")) {
         throw error(sqlstate{"42939"}, "replication origin name \"" + name + "\" is reserved")
             .with_detail("Origin names starting with \"pg_\" are reserved.");
@@ -132,7 +132,7 @@ void set_up_origin(session_core& session, std::string_view name) {
     claim.keep();
 }
 
-nullable_datum remote_lsn_of(session_core& session, origin_id id, bool flushes, arena& memory) {
+nullable_datum remote_lsn_of(name_context& session, origin_id id, bool flushes, arena& memory) {
     exec::sql_view const view = session.shared.engine.view();
     std::uint64_t const lsn = stored_progress(view)[id].remote_lsn;
     if (flushes && !session.shared.replica) session.shared.shard->sync(view.lsn());

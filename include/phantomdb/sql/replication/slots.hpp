@@ -30,12 +30,12 @@ std::string lsn_bytes(logical_lsn lsn);
 /// Throws `insufficient_privilege` without the REPLICATION attribute, and `feature_not_supported` on a follower.
 void require_slot_access(session_core& session);
 /// Throws `object_not_in_prerequisite_state` unless `wal_level` is `logical`.
-void require_logical_wal_level(session_core const& session);
+void require_logical_wal_level(name_context const& session);
 
 /// Begins a transaction beside the session's own, and locks a key in it.
-exec::sql_transaction begin_slot_change(session_core& session, std::string const& locked_key);
+exec::sql_transaction begin_slot_change(session_context& session, std::string const& locked_key);
 /// Commits such a transaction. If it has written, the calling statement can no longer restart.
-void commit_slot_change(session_core& session, exec::sql_transaction& transaction);
+void commit_slot_change(session_context& session, exec::sql_transaction& transaction);
 
 /// Returns the number that identifies the cluster. The first call draws and stores it.
 std::uint64_t system_identifier(session_core& session);

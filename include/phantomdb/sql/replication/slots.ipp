@@ -25,19 +25,19 @@ void require_valid_slot_name(std::string const& name) {
             "Replication slot names may only contain lower case letters, numbers, and the underscore character.");
 }
 
-std::optional<exec::slot_record> find_slot(session_core& session, exec::sql_view const& view, std::string const& name) {
+std::optional<exec::slot_record> find_slot(name_context& session, exec::sql_view const& view, std::string const& name) {
     auto const stored = view.get(exec::slot_key(name));
     if (!stored) return std::nullopt;
     auto const slot = codec::unpack<exec::slot_record>(*stored);
     return is_abandoned(session.shared, name, slot) ? std::nullopt : std::optional(slot);
 }
 
-exec::slot_record existing_slot(session_core& session, exec::sql_view const& view, std::string const& name) {
+exec::slot_record existing_slot(name_context& session, exec::sql_view const& view, std::string const& name) {
     if (auto const slot = find_slot(session, view, name)) return *slot;
     throw error(errc::undefined_object, slot_title(name) + " does not exist");
 }
 
-void require_free_slot(session_core& session, std::string const& name) {
+void require_free_slot(name_context& session, std::string const& name) {
     std::int64_t count = 0;
     for (auto const& [other, slot] : exec::stored_slots(session.shared.engine.view())) {
         if (is_abandoned(session.shared, other, slot)) continue;
@@ -51,7 +51,7 @@ void require_free_slot(session_core& session, std::string const& name) {
 
 }  // namespace
 
-exec::sql_transaction begin_slot_change(session_core& session, std::string const& locked_key) {
+exec::sql_transaction begin_slot_change(session_context& session, std::string const& locked_key) {
     mvcc::transaction_options options;
     options.cancel = &session.cancel;
     options.lock_timeout = std::chrono::milliseconds(session.settings.active().lock_timeout_ms);
@@ -60,7 +60,7 @@ exec::sql_transaction begin_slot_change(session_core& session, std::string const
     return transaction;
 }
 
-void commit_slot_change(session_core& session, exec::sql_transaction& transaction) {
+void commit_slot_change(session_context& session, exec::sql_transaction& transaction) {
     cancellable const uninterrupted(nullptr);
     // A restart of the calling statement could not undo this commit.
     if (transaction.has_writes()) ++session.routines.nested_definitions;
@@ -95,7 +95,7 @@ void require_slot_access(session_core& session) {
         .with_hint(session.shared.replica->not_the_leader().hint);
 }
 
-void require_logical_wal_level(session_core const& session) {
+void require_logical_wal_level(name_context const& session) {
     if (session.shared.configuration.value("wal_level") == "logical") return;
     throw error(errc::object_not_in_prerequisite_state, "logical decoding requires wal_level >= logical");
 }

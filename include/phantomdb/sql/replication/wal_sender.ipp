@@ -159,7 +159,7 @@ void identify_system(session_core& session, result_sink& sink) {
                           {"dbname", text_or_null(session.options.database)}});
 }
 
-void require_state_for_snapshot(session_core const& session, snapshot_action action) {
+void require_state_for_snapshot(session_context const& session, snapshot_action action) {
     auto const require = [&](bool holds, std::string const& rule) {
         if (holds) return;
         std::string const name = action == snapshot_action::used ? "use" : "export";

@@ -14,7 +14,7 @@ namespace phantomdb::sql::pl {
 enum class check_level : std::uint8_t { off, warning, error };
 
 /// Returns what the session asks for when the check with this name fails.
-inline check_level level_of_check(session_core& session, std::string_view check) {
+inline check_level level_of_check(name_context& session, std::string_view check) {
     auto const lists_check = [&](std::string_view setting) {
         if (!session.settings.is_known(setting)) return false;
         std::string const list = in_capitals(session.settings.raw(setting));
@@ -25,14 +25,14 @@ inline check_level level_of_check(session_core& session, std::string_view check)
 }
 
 /// Throws `failure`, sends it as a warning, or ignores it.
-inline void report_check(session_core& session, check_level level, error const& failure) {
+inline void report_check(session_context& session, check_level level, error const& failure) {
     if (level == check_level::error) throw failure;
     if (level == check_level::warning)
         session.note(severity::warning, failure.code, failure.message, failure.detail, failure.hint);
 }
 
 /// Reports that a row has another number of fields than the target of its assignment.
-inline void report_field_count(session_core& session) {
+inline void report_field_count(session_context& session) {
     check_level const level = level_of_check(session, "strict_multi_assignment");
     if (level == check_level::off) return;
     report_check(session, level,
@@ -43,7 +43,7 @@ inline void report_field_count(session_core& session) {
 }
 
 /// Reports each variable of a DECLARE section that hides an earlier name.
-inline void report_shadowed_variables(session_core& session, program const& code) {
+inline void report_shadowed_variables(session_context& session, program const& code) {
     check_level const level = level_of_check(session, "shadowed_variables");
     if (level == check_level::off) return;
     for (visible_name const& name : code.names) {

@@ -274,11 +274,11 @@ private:
 };
 
 /// The program that the session keeps under `key`, made by `make` if it has none.
-std::shared_ptr<program> cached_program(session_core& session, std::string_view key,
+std::shared_ptr<program> cached_program(session_context& session, std::string_view key,
                                         function_ref<std::shared_ptr<program>()> make);
 /// 42883 once it is dropped.
 std::shared_ptr<schema::routine_descriptor const> routine_with_id(session_context& session, schema::object_id id);
 /// The type as messages name it.
-inline std::string type_in_message(session_core& session, sql_type type) { return format_type(session.names(), type); }
+inline std::string type_in_message(name_context& session, sql_type type) { return format_type(session.names(), type); }
 
 }  // namespace phantomdb::sql::pl

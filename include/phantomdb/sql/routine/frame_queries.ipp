@@ -97,7 +97,7 @@ bool consists_of(bound_statement const& bound, query::relation_kind kind) {
 }
 
 /// Refuses what ends the transaction, or needs one of its own.
-void require_nestable(session_core& session, ast node) {
+void require_nestable(session_context& session, ast node) {
     if (node.is("TransactionStmt"))
         throw error(errc::feature_not_supported, "unsupported transaction command in PL/pgSQL");
     std::string const alone = node.flag("is_vacuumcmd")                                   ? "VACUUM"
@@ -121,7 +121,8 @@ std::string run_nested_utility(session_core& session, prepared_statement const& 
                                std::span<nullable_datum const> parameters, result_sink& sink) {
     require_nestable(session, prepared.node());
     auto const before = session.context().catalog;
-    std::string tag = session.audit->utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
+    std::string tag =
+        session.audit->utility(prepared, [&] { return run_utility(session, prepared, parameters, sink); });
     if (session.output.kept_notices == nullptr) session.finish_edit();
     if (session.context().catalog == before) return tag;
     ++session.routines.nested_definitions;

@@ -8,7 +8,7 @@ namespace phantomdb::sql::pl {
 
 namespace {
 
-schema::routine_descriptor definer_for_index(session_core const& session, schema::table_descriptor const& table,
+schema::routine_descriptor definer_for_index(name_context const& session, schema::table_descriptor const& table,
                                              schema::index_descriptor const& index) {
     schema::routine_descriptor definer;
     definer.security_definer = true;

@@ -106,7 +106,7 @@ void invocation::pass(std::span<nullable_datum const> inputs) {
     }
 }
 
-std::shared_ptr<program> cached_program(session_core& session, std::string_view key,
+std::shared_ptr<program> cached_program(session_context& session, std::string_view key,
                                         function_ref<std::shared_ptr<program>()> make) {
     constexpr std::size_t idle_frames_max = 32;
     session_state& state = session.routines;
@@ -147,7 +147,7 @@ bool is_spared_by_null(program const& code, std::span<nullable_datum const> argu
     return code.routine->strict && std::ranges::any_of(arguments, &nullable_datum::null);
 }
 
-nullable_datum call_model_routine(session_core& session, schema::routine_descriptor const& routine,
+nullable_datum call_model_routine(session_context& session, schema::routine_descriptor const& routine,
                                   std::span<nullable_datum const> arguments, arena& memory) {
     std::vector<exec::kernel_input> types(1);
     for (auto const& parameter : routine.parameters) types.push_back({.type = parameter.declared.type});
@@ -157,7 +157,7 @@ nullable_datum call_model_routine(session_core& session, schema::routine_descrip
 }
 
 /// Whether a CALL or DO that begins now may end the transaction.
-bool may_end_transaction(session_core const& session) {
+bool may_end_transaction(session_context const& session) {
     if (session.routines.innermost) return session.routines.innermost->may_commit;
     return session.current.block == block_state::implicit && !session.running.in_script && !session.is_attached();
 }

@@ -156,14 +156,14 @@ inline std::string in_capitals(std::string word) {
 schema::declared_type declared_type_of(ast type_name, std::string_view text, name_space const& names);
 
 /// `table`: of a trigger, else 0. Throws what is wrong with the syntax and the declarations.
-std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<schema::routine_descriptor const> entry,
-                                         call_site const& site, schema::object_id table,
-                                         schema::trigger_descriptor const* trigger = nullptr);
+std::shared_ptr<program> compile_routine(session_context& session,
+                                         std::shared_ptr<schema::routine_descriptor const> entry, call_site const& site,
+                                         schema::object_id table, schema::trigger_descriptor const* trigger = nullptr);
 /// A program that folds an array with one element for each row of a group.
-std::shared_ptr<program> compile_aggregate(session_core& session, schema::routine_descriptor const& entry,
+std::shared_ptr<program> compile_aggregate(session_context& session, schema::routine_descriptor const& entry,
                                            call_site const& site);
 /// A program that returns the WHEN condition of a trigger.
-std::shared_ptr<program> compile_condition(session_core& session, std::string const& condition,
+std::shared_ptr<program> compile_condition(name_context& session, std::string const& condition,
                                            schema::object_id table);
 /// Adds the body to a program that has its parameters.
 void parse_plpgsql(program& into, name_space const& names);

@@ -213,9 +213,9 @@ void parse_sql_body(program& into) {
 
 }  // namespace
 
-std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<schema::routine_descriptor const> entry,
-                                         call_site const& site, schema::object_id table,
-                                         schema::trigger_descriptor const* trigger) {
+std::shared_ptr<program> compile_routine(session_context& session,
+                                         std::shared_ptr<schema::routine_descriptor const> entry, call_site const& site,
+                                         schema::object_id table, schema::trigger_descriptor const* trigger) {
     if (entry->is_aggregate()) {
         auto loop = compile_aggregate(session, *entry, site);
         loop->input_collation = site.collation;
@@ -262,7 +262,7 @@ std::shared_ptr<program> compile_routine(session_core& session, std::shared_ptr<
     return code;
 }
 
-std::shared_ptr<program> compile_condition(session_core& session, std::string const& condition,
+std::shared_ptr<program> compile_condition(name_context& session, std::string const& condition,
                                            schema::object_id table) {
     schema::catalog const& catalog = *session.names().catalog;
     auto code = std::make_shared<program>();

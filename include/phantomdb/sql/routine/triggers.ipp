@@ -168,7 +168,7 @@ private:
 
 namespace {
 
-bool waits_for_commit(session_core const& session, schema::object_id table, schema::trigger_descriptor const& trigger) {
+bool waits_for_commit(name_context const& session, schema::object_id table, schema::trigger_descriptor const& trigger) {
     if (!trigger.deferrable) return false;
     auto const& said = session.context().checks->said();
     if (auto const named = said.named.find({table, trigger.name}); named != said.named.end()) return named->second;

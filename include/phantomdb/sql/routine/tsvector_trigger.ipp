@@ -22,7 +22,7 @@ std::size_t tsvector_trigger_column(schema::table_descriptor const& table, std::
     throw error(errc::datatype_mismatch, "column \"" + name + "\" is not of " + wanted + " type");
 }
 
-schema::object_id tsvector_trigger_configuration(session_core& session, schema::table_descriptor const& table,
+schema::object_id tsvector_trigger_configuration(name_context& session, schema::table_descriptor const& table,
                                                  schema::trigger_descriptor const& trigger,
                                                  exec::proposed_row const& row) {
     std::string const& name = trigger.arguments[1];

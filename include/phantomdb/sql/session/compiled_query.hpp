@@ -16,6 +16,8 @@
 
 namespace phantomdb::sql {
 
+class name_context;
+
 /// Made by `compile`, kept with the prepared statement, run by one statement of one session at a time.
 /// The parts refer to each other: it stays where it was made.
 struct compiled_query {
@@ -76,7 +78,7 @@ bool await_locked_tables(session_core& session, compiled_query const& query);
 
 /// For `statement_state::holders`. Null where this node has all rows of `view`, where SERIALIZABLE has to know what is read, and
 /// where the session says so.
-cluster::placed_rows const* holders_of(session_core const& session, exec::sql_view const& view);
+cluster::placed_rows const* holders_of(name_context const& session, exec::sql_view const& view);
 
 /// What the planner is told of a table, without its values and the expressions of its indexes.
 plan::table_facts planner_facts(schema::table_layout const& layout, exec::sql_view const& view);

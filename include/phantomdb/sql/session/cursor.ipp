@@ -35,7 +35,7 @@ bool is_data_exception(error const& wrong) {
 }
 
 /// Has `run` compute all rows of a portal now, up to the first that fails.
-void run_portal(session_core& session, portal& into, result_sink& sink,
+void run_portal(name_context& session, portal& into, result_sink& sink,
                 std::function<std::string(result_sink&)> const& run) {
     portal_sink keeping(into, sink, session.facts.spill);
     try {
@@ -104,7 +104,7 @@ void hide_row_keys(portal& cursor) {
 }
 
 /// Returns the primary key that the row has now which a cursor has read with `key`. The result is empty if the row is gone.
-std::vector<value> present_key(session_core& session, cursor_origin& origin, schema::table_layout const& layout,
+std::vector<value> present_key(session_context& session, cursor_origin& origin, schema::table_layout const& layout,
                                std::vector<value> key) {
     std::vector<datum> values(layout.table->columns.size());
     std::vector<std::uint8_t> const nulls(values.size());
@@ -365,7 +365,7 @@ std::vector<value> key_under_cursor(session_core& session, std::string_view name
     return present_key(session, *rows.origin(), *session.layouts.of(session.catalog().table(table.id)), std::move(key));
 }
 
-void note_origin(session_core& session, portal& cursor, compiled_query const& query) {
+void note_origin(session_context& session, portal& cursor, compiled_query const& query) {
     if (cursor.row_keys.empty() || !cursor.rows) return;
     exec::sql_view const* const fixed = session.routines.fixed_view;
     auto const is_locked = [&](row_key const& key) {

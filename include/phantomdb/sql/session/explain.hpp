@@ -12,6 +12,8 @@ struct explained_node;
 
 namespace phantomdb::sql {
 
+class name_context;
+
 struct counted_run {
     std::span<exec::operator_counters const> counters;  ///< by plan node
     double duration_ms = 0;
@@ -20,9 +22,9 @@ struct counted_run {
 };
 
 /// The lines of EXPLAIN. Constants are written in the formats of `session`, which need not be the one that runs the query.
-plan::explained_node explained_plan(session_core const& session, compiled_query const& query);
+plan::explained_node explained_plan(name_context const& session, compiled_query const& query);
 
 /// In the format JSON; empty for a plan that is too large to keep.
-std::string plan_of_run(session_core const& session, compiled_query const& query, counted_run const& run);
+std::string plan_of_run(name_context const& session, compiled_query const& query, counted_run const& run);
 
 }  // namespace phantomdb::sql

@@ -32,7 +32,7 @@ bool is_altered_since(exported_snapshot const& snapshot, schema::catalog const& 
 }
 
 /// A transaction checks privileges and policies in the catalog of its snapshot, so an import must not undo a REVOKE.
-void require_current_privileges(session_core const& session, exported_snapshot const& snapshot) {
+void require_current_privileges(name_context const& session, exported_snapshot const& snapshot) {
     auto const current = session.shared.catalog.settled();
     if (is_superuser(*current, session.role) && is_superuser(*snapshot.catalog, session.role)) return;
     bool const is_outdated = !snapshot.catalog->role(session.role) ||

@@ -97,7 +97,7 @@ std::shared_ptr<portal_rows> open_with_side_effects(session_core& session, prepa
                                                     std::span<nullable_datum const> parameters,
                                                     portal_rows::way_back way);
 /// Sets the `origin` of a cursor that has just been opened for `query` and has row keys.
-void note_origin(session_core& session, portal& cursor, compiled_query const& query);
+void note_origin(session_context& session, portal& cursor, compiled_query const& query);
 /// Returns whether `prepared` has WHERE CURRENT OF and must run again, because a transaction that it has waited for has moved its row.
 bool has_missed_cursor_row(session_core& session, prepared_statement const& prepared, bool has_changed_rows);
 /// Throws `feature_not_supported` if a column of the cursor holds an enum that has been dropped.

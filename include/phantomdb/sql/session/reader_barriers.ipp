@@ -20,7 +20,7 @@ std::string barrier_lock_key(schema::object_id table) {
 }
 
 /// A transaction for tests of locks, so that the session's own transaction is not tied to the current leader.
-exec::sql_transaction begin_barrier_test(session_core& session) {
+exec::sql_transaction begin_barrier_test(session_context& session) {
     mvcc::transaction_options options;
     options.may_be_remote = session.shared.replica != nullptr;
     options.leader_timeout_ms = static_cast<std::uint32_t>(session.settings.active().cluster_timeout_ms);

@@ -13,7 +13,7 @@ namespace phantomdb::sql {
 
 namespace {
 
-bool reads_placed_table(session_core const& session, compiled_query const& query, cluster::group_map const& map) {
+bool reads_placed_table(name_context const& session, compiled_query const& query, cluster::group_map const& map) {
     auto const is_placed = [&](auto const& table) { return map.rule_of(table->id) != nullptr; };
     return std::ranges::any_of(query.bound.tables, [&](auto const& table) {
         if (table == nullptr) return false;
@@ -26,7 +26,7 @@ bool reads_placed_table(session_core const& session, compiled_query const& query
 }
 
 /// Returns the tables and indexes that `query` may read, apart from those that every group's schema version covers.
-std::set<std::uint32_t> objects_to_read(session_core const& session, compiled_query const& query) {
+std::set<std::uint32_t> objects_to_read(session_context const& session, compiled_query const& query) {
     std::set<std::uint32_t> objects;
     auto const add = [&](auto const& self, schema::table_descriptor const& table) -> void {
         if (table.is_view || session.transaction()->snapshot().get(cluster::everywhere_key(table.id))) return;

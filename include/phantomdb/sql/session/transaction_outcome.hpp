@@ -19,9 +19,9 @@
 namespace phantomdb::sql {
 
 /// The id of the session's transaction, from the first time it is asked for. 25006 where it cannot write.
-std::string transaction_id_of(session_core& session);
+std::string transaction_id_of(session_context& session);
 /// Has the session's transaction leave its record, if it was asked for its id: the last thing before it commits.
-void record_outcome(session_core& session);
+void record_outcome(session_context& session);
 /// What became of a transaction. Nothing where that is not known any more; 22P02 for what is no id; 25006 and 57P03 on a node
 /// that cannot say.
 std::optional<std::string> transaction_status_of(session_core& session, std::string_view id);

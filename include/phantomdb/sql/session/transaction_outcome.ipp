@@ -5,14 +5,14 @@
 
 namespace phantomdb::sql {
 
-std::string transaction_id_of(session_core& session) {
+std::string transaction_id_of(session_context& session) {
     if (!session.current.outcome_id.empty()) return session.current.outcome_id;
     if (session.modes.read_only) throw session.refuse_writing("cannot name a transaction that is read-only");
     session.current.outcome_id = new_outcome_id(*session.shared.shard, *session.transaction(), session.clock());
     return session.current.outcome_id;
 }
 
-void record_outcome(session_core& session) {
+void record_outcome(session_context& session) {
     if (!session.current.outcome_id.empty()) write_outcome(*session.transaction(), session.current.outcome_id);
 }
 

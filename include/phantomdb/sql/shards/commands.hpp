@@ -14,6 +14,7 @@
 
 namespace phantomdb::sql {
 
+class session_context;
 class session_core;
 
 /// The first columns of a key of a table or an index, each as text.
@@ -34,6 +35,6 @@ void move_shard(session_core& session, std::uint64_t shard, raft::node_id from, 
 void unpin_shard(session_core& session, std::uint64_t shard);
 void reset_lost_shard(session_core& session, std::uint64_t shard);
 /// Throws 55000 if a shard cannot do without the node, and that loss is not accepted.
-void require_removable(session_core& session, raft::node_id number, bool accepts_loss);
+void require_removable(session_context& session, raft::node_id number, bool accepts_loss);
 
 }  // namespace phantomdb::sql

@@ -23,7 +23,7 @@ error shard_refusal(std::string text, std::string hint) {
     return error(errc::object_not_in_prerequisite_state, std::move(text)).with_hint(std::move(hint));
 }
 
-bool awaits_shards(session_core& session) { return places_all_tables(read_goals(session.shared.shard->view())); }
+bool awaits_shards(name_context& session) { return places_all_tables(read_goals(session.shared.shard->view())); }
 
 error no_shards(std::string text) {
     return shard_refusal(std::move(text),
@@ -33,7 +33,7 @@ error no_shards(std::string text) {
 
 /// Returns the map, with the transaction's own changes, once `holds` for it. The rebalancer is about to make it so.
 template <class Predicate>
-std::shared_ptr<cluster::group_map const> await_map(session_core& session, Predicate const& holds) {
+std::shared_ptr<cluster::group_map const> await_map(session_context& session, Predicate const& holds) {
     auto const until =
         std::chrono::steady_clock::now() + std::chrono::milliseconds(session.settings.active().cluster_timeout_ms);
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
@@ -47,14 +47,14 @@ std::shared_ptr<cluster::group_map const> await_map(session_core& session, Predi
 }
 
 /// Returns null for an object that stays in the root group.
-std::shared_ptr<cluster::group_map const> await_placement(session_core& session, stored_object const& object) {
+std::shared_ptr<cluster::group_map const> await_placement(session_context& session, stored_object const& object) {
     auto const is_placed = [&](cluster::group_map const& map) { return map.rule_of(object.id()) != nullptr; };
     if (auto map = own_group_map(session); is_placed(*map)) return map;
     return may_be_placed(*object.table) && awaits_shards(session) ? await_map(session, is_placed) : nullptr;
 }
 
 /// Throws `object_not_in_prerequisite_state` for a shard that cannot be changed by hand.
-void require_group_shard(session_core& session, std::uint64_t number) {
+void require_group_shard(session_context& session, std::uint64_t number) {
     if (is_legacy_shard(session, number)) throw unconverted_shards();
     if (number == 0 && read_goals(session.shared.shard->view()).copies) {
         throw shard_refusal("shard 0 stands for the tables that have no shards of their own",
@@ -63,7 +63,7 @@ void require_group_shard(session_core& session, std::uint64_t number) {
     if (own_group_map(session)->empty()) throw no_shards("the cluster has no shards");
 }
 
-stored_object object_of_key(session_core& session, written_key const& key) {
+stored_object object_of_key(name_context& session, written_key const& key) {
     auto const objects = stored_objects(session.catalog());
     auto const found = objects.find(key.relation);
     if (found == objects.end()) throw error(errc::wrong_object_type, "only tables and indexes of users have shards");
@@ -132,7 +132,7 @@ void reset_lost_shard(session_core& session, std::uint64_t shard) {
     reset_lost_group_shard(session, shard);
 }
 
-void require_removable(session_core& session, raft::node_id number, bool accepts_loss) {
+void require_removable(session_context& session, raft::node_id number, bool accepts_loss) {
     require_spare_legacy_replicas(session, number, accepts_loss);
     release_group_replicas(session, number, accepts_loss);
 }

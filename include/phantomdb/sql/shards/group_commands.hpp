@@ -31,6 +31,6 @@ void reset_lost_group_shard(session_core& session, std::uint64_t shard);
 /// Waits until the node's replicas are replaced or, failing that, until the map no longer wants them and every group
 /// has a majority without them. Throws `object_not_in_prerequisite_state` otherwise. With `accepts_loss`, a node that
 /// is down may take groups with it.
-void release_group_replicas(session_core& session, raft::node_id number, bool accepts_loss);
+void release_group_replicas(session_context& session, raft::node_id number, bool accepts_loss);
 
 }  // namespace phantomdb::sql

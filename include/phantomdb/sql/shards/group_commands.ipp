@@ -91,7 +91,7 @@ bool can_spare_node(cluster::group_picture const& root, cluster::group_record co
 }
 
 /// A transaction that is prepared in several groups prevents the removal of any group until a client finishes it.
-void require_no_prepared_groups(session_core& session) {
+void require_no_prepared_groups(name_context& session) {
     session.shared.replicated->groups().root().catch_up();
     mvcc::read_view<storage::database_store> const root(session.shared.shard->stored(), {}, nullptr);
     for (mvcc::held_label const& label : mvcc::held_labels(root)) {
@@ -219,7 +219,7 @@ void reset_lost_group_shard(session_core& session, std::uint64_t number) {
     session.transaction()->erase(cluster::retired_replicas_key(group));
 }
 
-void release_group_replicas(session_core& session, raft::node_id number, bool accepts_loss) {
+void release_group_replicas(session_context& session, raft::node_id number, bool accepts_loss) {
     constexpr std::chrono::milliseconds pause{50};
     std::chrono::milliseconds const patience(session.settings.active().cluster_timeout_ms),
         election(4 * session.shared.configuration.number("phantomdb.election_timeout"));

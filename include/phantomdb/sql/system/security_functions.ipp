@@ -11,7 +11,7 @@
 
 namespace phantomdb::sql {
 
-nullable_datum call_security_function(session_core& session, function_id which,
+nullable_datum call_security_function(session_context& session, function_id which,
                                       std::span<nullable_datum const> arguments, arena& memory) {
     auto const step = [&] { session.cancel.check(); };
     std::string const argument(arguments.empty() ? "" : arguments[0].value.t);

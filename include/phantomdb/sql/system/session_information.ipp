@@ -19,13 +19,13 @@ nullable_datum assigned_transaction_id(session_core& session) {
     return datum{session.show_transaction_id()};
 }
 
-nullable_datum status_of_transaction(session_core& session, std::uint64_t id) {
+nullable_datum status_of_transaction(name_context& session, std::uint64_t id) {
     auto const status = session.shared.engine.shown_ids.status_of(*session.shared.shard, id);
     return status ? datum{*status} : nullable_datum();
 }
 
 /// Returns the number of new collations. There are none, because `pg_catalog` gets all of ICU's locales at each start.
-std::int64_t import_system_collations(session_core& session, schema::object_id target) {
+std::int64_t import_system_collations(name_context& session, schema::object_id target) {
     session.require_superuser("import system collations");
     if (target == schema::pg_catalog_id) return 0;
     if (!session.catalog().schema(target))

@@ -11,7 +11,7 @@
 
 namespace phantomdb::sql {
 
-inline bool is_legacy_shard(session_core& session, std::uint64_t number) {
+inline bool is_legacy_shard(name_context& session, std::uint64_t number) {
     return session.shared.replicated->legacy_shards().map()->find(number) != nullptr;
 }
 
@@ -20,14 +20,14 @@ inline error unconverted_shards() {
         .with_hint("Upgrade all nodes, and wait until phantom.goals shows that the goal groups is met.");
 }
 
-inline void reset_lost_legacy_shard(session_core& session, std::uint64_t number) {
+inline void reset_lost_legacy_shard(session_context& session, std::uint64_t number) {
     if (session.modes.read_only) throw session.refuse_writing("cannot change a cluster in a read-only transaction");
     cluster::legacy_map_editor(*session.transaction()).reset_lost(number, session.shared.replica->id());
 }
 
 /// Throws `object_not_in_prerequisite_state` if the node runs and has legacy shards, or has the only replica of one and
 /// that loss is not accepted.
-inline void require_spare_legacy_replicas(session_core& session, raft::node_id number, bool accepts_loss) {
+inline void require_spare_legacy_replicas(session_context& session, raft::node_id number, bool accepts_loss) {
     if (session.shared.replicated->legacy_shards().map()->empty()) return;
     cluster::legacy_map_editor const editor(*session.transaction());
     cluster::group_picture const root = session.shared.replica->status().picture;
