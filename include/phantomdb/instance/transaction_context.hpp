@@ -38,7 +38,8 @@ public:
     };
 
     /// `stored` is the catalog of `directory`.
-    transaction_context(data_directory::engine& directory, exec::stored_catalog& stored, exec::stored_catalog::shared newest)
+    transaction_context(data_directory::engine& directory, exec::stored_catalog& stored,
+                        exec::stored_catalog::shared newest)
         : catalog(std::move(newest)), directory_(directory), stored_(stored) {}
     transaction_context(transaction_context const&) = delete;
     transaction_context& operator=(transaction_context const&) = delete;

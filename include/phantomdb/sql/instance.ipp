@@ -155,7 +155,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       usage(std::make_unique<usage_statistics>()),
       statistics(std::make_unique<table_statistics>()),
       notifications(std::make_unique<notification_hub>()),
-      slots(std::make_unique<slot_registry>()),
+      replication_slots(std::make_unique<slot_registry>()),
       origins(std::make_unique<slot_registry>()),
       exports(std::make_unique<snapshot_registry>()),
       barriers(std::make_unique<reader_barriers>(shard->changes())) {

@@ -104,8 +104,9 @@ value session_core::default_of(schema::table_descriptor const& table, std::size_
     value made(described.type);
     if (described.default_expression.empty()) return made;
     prepared_statement& own =
-        cached_rules().defaults[described.default_expression + ' ' + std::to_string(static_cast<int>(described.type.id)) + ' ' +
-                  std::to_string(described.type.modifier)];
+        cached_rules()
+            .defaults[described.default_expression + ' ' + std::to_string(static_cast<int>(described.type.id)) + ' ' +
+                      std::to_string(described.type.modifier)];
     if (!own.parsed) {
         own.script = parse("SELECT (" + described.default_expression + ")");
         own.parsed = own.script.statements().front();

@@ -121,7 +121,7 @@ public:
                 PHANTOMDB_ADVISORY_FUNCTIONS(X)
 #undef X
                 return session_.advisory().locks.call(which, arguments_,
-                                              {*this, caller_.transaction(), lock_timeout(), &session_.cancel});
+                                                      {*this, caller_.transaction(), lock_timeout(), &session_.cancel});
 
 #define X(enumerator, ...) case function_id::enumerator:
                 PHANTOMDB_LARGE_OBJECT_FUNCTIONS(X)
