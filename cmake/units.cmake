@@ -50,7 +50,7 @@ set(units_of_sql
     "plan               O1  plan/* sql/index/* sql/statistics/* sql/estimation/*"
     "bind_1             O1  sql/bind/[a-l]*"
     "bind_2             O1  sql/bind/* sql/parse/*"
-    "server             O0  server/*"
+    "server             O0  server/* net/plain_http"
     "access             O0  server/access/* sql/access/*"
     "backups            O0  sql/backups/* net/*"
     "http               O0  server/http/*"

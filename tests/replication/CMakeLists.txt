@@ -23,9 +23,10 @@
 # replication.group_hosts     a node with several groups hands them over when it stops, and starts without their files.
 # replication.lost_groups     groups with one replica lose their node or their files; lock waits in groups of other nodes.
 # replication.point_in_time   the WAL archive of a cluster through kills and moves; restores from it, and what they refuse.
+# replication.commit_outcomes   a commit that reports 40001 after a failover was not made, and no statement is applied twice.
 add_server_suites(default point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_sagas
                   group_readers group_transactions group_hosts lost_groups feeds subscriptions nodes any_node regions shards legacy_shards
-                  remote_rows pipelines spread reservations amounts logical)
+                  remote_rows pipelines spread reservations amounts logical commit_outcomes)
 
 # replication.group_kills       large and prepared transactions in three Raft groups through kills and moves.
 # replication.rolling_upgrade   a cluster of release b736400 is upgraded node by node.

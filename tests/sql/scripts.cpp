@@ -155,8 +155,8 @@ void run_with_other_settings(std::vector<script_statement> const& statements, st
     static std::regex const about_plans("subqueries|unnested|joined|common_tables|indexes|plans");
     static std::regex const changes_rows("^(INSERT|UPDATE|DELETE|MERGE|COMMIT|ALTER TABLE)");
     std::string const columnar = "default_table_access_method=columnar -c force_parallel_mode=on";
-    bool const takes_all = is_long_run() ||
-                           std::getenv("PHANTOMDB_SCRIPTS") != nullptr || std::regex_search(name, about_plans);
+    bool const takes_all =
+        is_long_run() || std::getenv("PHANTOMDB_SCRIPTS") != nullptr || std::regex_search(name, about_plans);
     if (takes_all) settings.insert(settings.end(), std::begin(rewrites), std::end(rewrites));
     else settings.emplace_back(rewrites[statements.size() % std::size(rewrites)]);
     for (std::string& skipped : settings) skipped.insert(0, "phantomdb.skip_rewrites=");
