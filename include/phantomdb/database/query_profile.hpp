@@ -5,6 +5,7 @@
 #include <phantomdb/exec/operator_stopwatch.hpp>
 #include <phantomdb/plan/operator_list.hpp>
 #include <phantomdb/schema/column_type.hpp>
+#include <phantomdb/value/text_forms.hpp>  // Programs that include only this header call to_text.
 #include <phantomdb/value/text_io.hpp>
 
 #include <cstddef>

@@ -8,6 +8,7 @@
 
 #include <phantomdb/server/connection.hpp>
 #include <phantomdb/server/socket_transport.hpp>
+#include <phantomdb/value/text_forms.hpp>  // Programs that include only this header call to_text.
 
 #include <chrono>
 #include <filesystem>

@@ -7,6 +7,7 @@
 #include <phantomdb/catalog/quoting.hpp>
 #include <phantomdb/database/collection.hpp>
 #include <phantomdb/sql/connection.hpp>
+#include <phantomdb/value/text_forms.hpp>  // Programs that include only this header call to_text.
 
 #include <cstdint>
 #include <string>

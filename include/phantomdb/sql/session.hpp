@@ -18,6 +18,7 @@
 #include <phantomdb/sql/notification.hpp>
 #include <phantomdb/sql/session/log_subject.hpp>
 #include <phantomdb/value/text_encoding.hpp>
+#include <phantomdb/value/text_forms.hpp>  // Programs that include only this header call to_text.
 #include <phantomdb/value/text_io.hpp>
 #include <phantomdb/value/type.hpp>
 #include <phantomdb/value/value.hpp>
