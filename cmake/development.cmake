@@ -9,17 +9,19 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 # A row has a name, the kind of unit that may use it, and headers. A unit gets the first row whose headers it includes anyway.
 # Precompiling costs as much as it saves in two units, so a row needs at least three.
+set(session_headers
+    "phantomdb/sql/session/core.hpp phantomdb/sql/instance_state.hpp phantomdb/mvcc/local_shard.hpp phantomdb/sql/bind/binder.hpp")
 set(precompiled_rows
     "client_test    O0+client      support/catch.hpp phantomdb/phantomdb.hpp"
     "typed_test     O0             support/catch.hpp phantomdb/phantomdb.hpp"
     "client         O0+client      phantomdb/phantomdb.hpp"
-    "session        O0             phantomdb/sql/session/core.hpp"
+    "session        O0             ${session_headers}"
     "typed          O0             phantomdb/phantomdb.hpp"
     "directory      O0             phantomdb/instance/directory_engine.hpp"
     "plain_test     O0             support/catch.hpp"
     "shard_test     O1             support/catch.hpp phantomdb/mvcc/shard.hpp"
     "fast_test      O1             support/catch.hpp"
-    "fast_session   O1             phantomdb/sql/session/core.hpp"
+    "fast_session   O1             ${session_headers}"
     "group_node     O1             phantomdb/cluster/groups/node.hpp"
     "index_method   O1             phantomdb/table/index/index_method.hpp"
     "values         O1             phantomdb/value/text_io.hpp"

@@ -4,7 +4,7 @@
 #include <phantomdb/base/late_pointer.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
-#include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/mvcc/shard_fwd.hpp>
 #include <phantomdb/sql/instance.hpp>
 #include <phantomdb/table/row_numbers.hpp>
 #include <phantomdb/table/sequences.hpp>

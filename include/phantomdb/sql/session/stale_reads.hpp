@@ -5,6 +5,7 @@
 /// up that agreement, to rescue data without a majority.
 #pragma once
 
+#include <phantomdb/mvcc/local_shard.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/compiled_query.hpp>
 #include <phantomdb/sql/session/core.hpp>
