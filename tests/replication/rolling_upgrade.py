@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A cluster with the shards of release b736400 is upgraded node by node, under load. docs/internals/legacy-shards.md.
 
-    rolling_upgrade.py BUILD_FOLDER EARLIER_PHANTOMD [TEST…]
+    rolling_upgrade.py BUILD_FOLDER "$(tools/build_release b736400)" [TEST…]
 
 It is not part of the suite, which has no earlier release. legacy_shards.py is the short form.
 """
