@@ -6,6 +6,7 @@ run.py --release                   builds the release wheel, and runs the tutori
 
 from __future__ import annotations
 
+import fcntl
 import os
 import pathlib
 import re
@@ -37,20 +38,27 @@ def check_self_contained(site: pathlib.Path) -> None:
     assert all(name in notices for name in ("LICENSE", "third-party", "libicu", "libssl", "libstemmer")), notices
 
 
-def test_build(build: pathlib.Path, tests: list[str]) -> int:
+def install_packages(build: pathlib.Path) -> pathlib.Path:
+    """Installs requirements.txt into the build folder once, and returns the packages' folder. Raises `toolchains.Missing`."""
+    if sys.version_info < (3, 11) or not pathlib.Path(sysconfig.get_path("include"), "Python.h").exists():
+        raise toolchains.Missing("the tests need Python 3.11 or later with its header files (python3-dev)")
     cache = build / "python"
     cache.mkdir(exist_ok=True)
-    shutil.copy(HERE / "requirements.txt", cache)
     os.environ["PIP_COMPILE"] = "0"  # Most modules are never imported.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
-    try:
-        if sys.version_info < (3, 11) or not pathlib.Path(sysconfig.get_path("include"), "Python.h").exists():
-            raise toolchains.Missing("the tests need Python 3.11 or later with its header files (python3-dev)")
+    with (cache / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # tests/promises/check_python can run at the same time.
+        shutil.copy(HERE / "requirements.txt", cache)
         toolchains.python(cache, "requirements.txt")
+    return cache / "packages"
+
+
+def test_build(build: pathlib.Path, tests: list[str]) -> int:
+    try:
+        packages = install_packages(build)
     except toolchains.Missing as problem:
         print(f"skipped: {problem}")
         return 77
-    packages = cache / "packages"
     variables = {"PYTHONPATH": str(packages), "PATH": f"{packages / 'bin'}:{os.environ['PATH']}"}
     with tempfile.TemporaryDirectory() as folder:
         work, pip = pathlib.Path(folder), [sys.executable, "-m", "pip"]
