@@ -13,7 +13,7 @@ namespace phantomdb::sql {
 inline constexpr std::string_view no_effect = "Accepted for compatibility; has no effect.";
 
 // clang-format off
-inline std::vector<setting_definition> const& setting_definitions() {
+inline std::vector<setting_definition> const& setting_table() {
     using enum setting_kind;
     using enum setting_context;
     constexpr std::string_view empty{}, unused = no_effect;

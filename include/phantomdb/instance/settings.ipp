@@ -301,6 +301,8 @@ std::string with_unit(setting_definition const& definition, std::string const& t
 
 }  // namespace
 
+std::vector<setting_definition> const& setting_definitions() { return setting_table(); }
+
 setting_definition const* find_setting(std::string_view name) {
     static std::map<std::string, setting_definition const*, std::less<>> const by_name = [] {
         std::map<std::string, setting_definition const*, std::less<>> made;
