@@ -12,7 +12,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 PROJECT = HERE.parents[1]
 MACROS = frozenset(re.findall(r"^#define (\w+)", (HERE / "programs" / "foreign_macros.inc").read_text(encoding="utf-8"), re.MULTILINE))
 TOKEN = re.compile(
-    r"""  //[^\n]* | /\*.*?\*/ | \#include[^\n]*                          # comments and file names
+    r"""  //[^\n]* | /\*.*?\*/ | \#(?:include|undef)[^\n]*                # comments, file names and removed macros
         | (?:u8|[uUL])?R"(?P<delimiter>[^(\s]*)\(.*?\)(?P=delimiter)"     # raw strings
         | "(?:\\.|[^"\\])*" | '(?:\\.|[^'\\])*' | \d[\w'.]*               # other literals
         | (?P<identifier>[A-Za-z_]\w*)""",

@@ -3,7 +3,7 @@
 
     rolling_upgrade.py BUILD_FOLDER "$(tools/build_release b736400)" [TEST…]
 
-It is not part of the suite, which has no earlier release. legacy_shards.py is the short form.
+This test is in the long tier, and legacy_shards.py is its short form.
 """
 
 import pathlib
