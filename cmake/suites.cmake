@@ -81,14 +81,14 @@ function(add_server_suites tier)
 endfunction()
 
 # Adds a test that builds `target`. If the target does not compile, the other tests still run. These tests start first and run at
-# the lowest priority, so they use the time in which other tests wait for servers, timeouts and elections.
+# idle priority, so they use the time in which other tests wait, and give way as soon as one of those wakes up.
 function(add_build_suite name tier target)
     add_suite(${name} ${tier} LOCK build COST 1000 TIMEOUT 3600
-              COMMAND nice -n 19 "${CMAKE_COMMAND}" --build "${PROJECT_BINARY_DIR}" --target ${target} -- -k 0)
+              COMMAND chrt --idle 0 "${CMAKE_COMMAND}" --build "${PROJECT_BINARY_DIR}" --target ${target} -- -k 0)
 endfunction()
 
 # tools/test names the targets in the environment. Plain ctest builds the target `all`.
 add_test(NAME build.programs
-         COMMAND sh -c "exec nice -n 19 \"$0\" --build \"$1\" --target \${PHANTOMDB_TARGETS:-all} -- -k 0" "${CMAKE_COMMAND}"
+         COMMAND sh -c "exec chrt --idle 0 \"$0\" --build \"$1\" --target \${PHANTOMDB_TARGETS:-all} -- -k 0" "${CMAKE_COMMAND}"
                  "${PROJECT_BINARY_DIR}")
 set_tests_properties(build.programs PROPERTIES FIXTURES_SETUP programs RESOURCE_LOCK build COST 2000 TIMEOUT 14400)

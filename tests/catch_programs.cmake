@@ -11,7 +11,7 @@ set(engine_folders "base|codec|env|mvcc|query|raft|schema|sim|storage|value")
 # These start phantomd or phantomsql.
 set(server_folders "chinook|client|cluster|compare|phantomd|phantomsql|sql|sql_connection")
 # These spend more time in their own code than the compiler needs to optimize it.
-set(optimized_folders "cluster|exec_regex|mvcc|raft|sim|storage|subscriptions|torture")
+set(optimized_folders "cluster|exec_regex|mvcc|raft|sim|sql|storage|subscriptions|torture")
 # These are in the quick tier. All other folders are in the default tier.
 set(quick_folders "base|codec|database|env|exec.*|plan|query|schema|server|sim|sql_.*|support_self|value")
 

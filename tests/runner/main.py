@@ -68,8 +68,9 @@ def build_and_test(build: pathlib.Path, tests: list[selection.Test]) -> None:
         if subprocess.run(["cmake", "--build", build, "--target", *first], env=environment, check=False).returncode != 0:
             raise StepFailed(f"the build of the preset {build.name} failed")
     say(f"running {len(tests)} tests" + (f", while the test build.programs builds {len(later)} more targets" if later else ""))
-    # One test more than there are cores runs at once. That place is for the tests that compile in the background.
-    command = ["ctest", "--test-dir", str(build), f"-j{len(os.sched_getaffinity(0)) + 1}", "--output-on-failure", "--no-tests=error"]
+    # Tests wait for more than half of their time, so each core gets two. One more place is for the tests that compile.
+    places = os.environ.get("CTEST_PARALLEL_LEVEL") or 2 * len(os.sched_getaffinity(0)) + 1
+    command = ["ctest", "--test-dir", str(build), f"-j{places}", "--output-on-failure", "--no-tests=error"]
     command += ["-I", ",".join(["0", "0", "0", *(str(test.number) for test in tests)]), "--output-junit", str(build / "report.xml")]
     command += ["--test-output-size-passed", "100000", "--test-output-size-failed", "1000000"]
     subprocess.run(command, env=environment, check=False)

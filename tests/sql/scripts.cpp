@@ -228,10 +228,11 @@ void run_on_one_server(private_postgres& oracle, std::string const& engine, bool
     phantomd_server const phantom(folder / "data", {"--set", "max_prepared_transactions=4"});
     sql_client ours(phantom.connection()), theirs(oracle.connection());
 
-    for (auto const& file : chosen_scripts()) {
-        auto const statements = read_script(read_file(file));
-        REQUIRE(!statements.empty());
+    static auto const files = chosen_scripts();  // Catch2 runs this function again for each section.
+    for (auto const& file : files) {
         DYNAMIC_SECTION(file.stem().string() << " in " << engine) {
+            auto const statements = read_script(read_file(file));
+            REQUIRE(!statements.empty());
             std::string const name = file.stem().string() + "_" + engine;
             REQUIRE(ours.query("create database " + name).ok());
             REQUIRE(theirs.query("create database " + name).ok());
