@@ -21,7 +21,7 @@ constexpr node candidate_scan(query::query_view const& q, plan_view const& opera
             default: break;
         }
         if (p.access != access::candidates) return none;
-        query::sort_key const& key = q.keys(q.relations[sort.relation].sort)[0];
+        query::sort_key const key = q.keys(q.relations[sort.relation].sort)[0];
         bool const is_served = key.expression == step_at(operators.list(p.search), 0).expression;
         return is_served && !key.descending && !key.nulls_first ? below : none;
     }
