@@ -5,6 +5,7 @@ Ends with 77 if every toolchain that was asked for is missing or too old.
 """
 
 import argparse
+import fcntl
 import json
 import re
 import subprocess
@@ -218,7 +219,9 @@ class Suite:
 def test_language(options: argparse.Namespace, name: str) -> Counter[str]:
     version = subprocess.check_output([options.phantomd.resolve(), "--version"], text=True).split()[1]
     cache = options.cache.resolve() / name
-    with tempfile.TemporaryDirectory(prefix="phantomdb-sdk-") as work:
+    cache.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="phantomdb-sdk-") as work, (cache / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)  # All clones share the cache.
         suite = Suite(LANGUAGES[name](Path(work), cache, version), options)
         try:
             suite.run()
@@ -235,7 +238,7 @@ def main() -> int:
     parser = argparse.ArgumentParser("sdk/test", description=__doc__)
     parser.add_argument("languages", nargs="*", default=list(LANGUAGES), help=f"of {', '.join(LANGUAGES)}; else all")
     parser.add_argument("--phantomd", type=Path, default=SDK.parent / "build/test/phantomd")
-    parser.add_argument("--cache", type=Path, default=SDK.parent / "build/sdk", help="keeps the dependencies")
+    parser.add_argument("--cache", type=Path, default=toolchains.user_cache() / "sdk", help="keeps the dependencies")
     parser.add_argument("--only", default="", metavar="REGEX", help="the checks whose line matches")
     # The wrong programs are all found within these few.
     parser.add_argument("--seeds", type=int, default=5, help="for each correct program under faults")

@@ -6,5 +6,5 @@
 # console.data-tools   results, exports, cell editors, table forms and imports, in Chromium
 # console.operations   the pages about a sharded cluster, sagas, replication and roles, in Chromium
 foreach(name fresh http prometheus browser data-tools operations)
-    add_script_suite(console.${name} default run.py ARGUMENTS ${name} "${PROJECT_BINARY_DIR}" LOCK console)
+    add_script_suite(console.${name} default run.py ARGUMENTS ${name} "${PROJECT_BINARY_DIR}" LOCK console COST 800)
 endforeach()

@@ -1,5 +1,6 @@
 """Installs and builds the tests of a driver with the toolchain that its manifest belongs to."""
 import os
+import pathlib
 import shutil
 import subprocess
 import sys
@@ -7,6 +8,11 @@ import sys
 
 class Missing(Exception):
     """The machine has not got what the tests need, or cannot fetch it."""
+
+
+def user_cache():
+    """Returns the folder in which all clones of a user keep compiled dependencies."""
+    return pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "phantomdb")
 
 
 def prepare(work):
@@ -53,8 +59,9 @@ def rust(work, manifest):
     if is_new(work, manifest):
         fetch(work, ["cargo", "fetch", "--quiet"])
         remember(work, manifest)
-    build(work, ["cargo", "test", "--quiet", "--offline", "--no-run"])
-    return ["cargo", "test", "--quiet", "--offline", "--", "--test-threads=1"], {}  # one of them restarts the server
+    target = {"CARGO_TARGET_DIR": str(user_cache() / "cargo")}
+    build(work, ["cargo", "test", "--quiet", "--offline", "--no-run"], **target)
+    return ["cargo", "test", "--quiet", "--offline", "--", "--test-threads=1"], target  # one of them restarts the server
 
 
 def java(work, manifest):

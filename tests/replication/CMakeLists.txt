@@ -30,7 +30,12 @@ add_server_suites(default point_in_time group_queries group_placement rebalancin
 
 # replication.group_kills       large and prepared transactions in three Raft groups through kills and moves.
 # replication.rolling_upgrade   a cluster of release b736400 is upgraded node by node.
+# replication.rolling_upgrade_groups   the same from release edef1d18, with Raft groups.
 add_server_suites(long group_kills)
-add_suite(replication.rolling_upgrade long NEEDS phantomd LOCK build TIMEOUT 3600
-          COMMAND sh -c "earlier=$(\"$0\" b736400) && exec \"$@\" \"$earlier\"" "${PROJECT_SOURCE_DIR}/tools/build_release"
-                  "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/rolling_upgrade.py" "${PROJECT_BINARY_DIR}")
+set(upgrades rolling_upgrade rolling_upgrade_groups)
+set(earlier_releases b736400 edef1d18)
+foreach(name release IN ZIP_LISTS upgrades earlier_releases)
+    add_suite(replication.${name} long NEEDS phantomd LOCK build TIMEOUT 3600
+              COMMAND sh -c "earlier=$(\"$0\" ${release}) && exec \"$@\" \"$earlier\"" "${PROJECT_SOURCE_DIR}/tools/build_release"
+                      "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/${name}.py" "${PROJECT_BINARY_DIR}")
+endforeach()

@@ -3,7 +3,7 @@
 
     rolling_upgrade_groups.py BUILD_FOLDER "$(tools/build_release edef1d18)"
 
-It is not part of the suite, which has no earlier release. rolling_upgrade.py starts from a release without Raft groups.
+This test is in the long tier. rolling_upgrade.py starts from a release without Raft groups.
 """
 
 import pathlib

@@ -41,7 +41,7 @@ def registered_tests(build: pathlib.Path) -> list[Test]:
     for number, entry in enumerate(listing["tests"], 1):
         if entry["name"] == "build.programs":
             continue
-        labels = next((field["value"] for field in entry["properties"] if field["name"] == "LABELS"), [])
+        labels: list[str] = next((field["value"] for field in entry["properties"] if field["name"] == "LABELS"), [])
         if len(labels) != 1 or labels[0] not in TIERS or entry["name"] not in needs:
             raise SystemExit(f"The test {entry['name']} has no tier. Register it with add_suite.\n0 passed, 1 failed")
         tests.append(Test(number, entry["name"], labels[0], needs[entry["name"]], entry["command"]))

@@ -20,7 +20,7 @@ def cache_folder() -> pathlib.Path:
 
 
 def without_clone(text: str) -> str:
-    return text.replace(f"{PROJECT}/", "")
+    return text.replace(f"{PROJECT}/", "").replace(f"-I{PROJECT}", "-I.")
 
 
 def digest(parts: Iterable[bytes]) -> str:

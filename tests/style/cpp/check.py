@@ -68,6 +68,8 @@ def groups(build: pathlib.Path, files: list[pathlib.Path]) -> dict[str, list[pat
             name = "compile_fail"
         elif path in joinable or (path.suffix != ".cpp" and path.is_relative_to(TESTS)):
             name = "tests"
+        elif path.parent.name == "groups_simulation":  # The build joins these files too.
+            name = path.parent.name
         elif path.is_relative_to(PROJECT / "tools"):
             name = f"tool_{path.parent.name}"
         else:
