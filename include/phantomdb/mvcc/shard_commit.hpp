@@ -150,7 +150,7 @@ void shard<Store, Log, Environment>::announce_feed() {
     if (!feed_.is_awaited()) return;
     try {
         feed_.announce(newest_commit_time(store_.snapshot()));
-    } catch (std::exception const&) {  // the commit is made all the same; waiters look again by themselves
+    } catch (std::exception const&) {  // NOLINT(bugprone-empty-catch): The commit stands, and waiters poll again.
     }
 }
 
