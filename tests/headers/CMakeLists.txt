@@ -1,8 +1,9 @@
 # headers.top_level   Each header at the top of the library compiles alone.
 # headers.alone       So does every other header. What another file includes before anything else is alone there, and is not compiled
 #                     once more for it (who includes what first is read when this is configured).
-# headers.gcc         The library and the programs that instantiate it are free of warnings under g++ as well: all headers and the
-#                     libraries in one unit, then each tool and example; nothing is generated. A build with g++ has headers.clang instead.
+# headers.gcc         The library and the programs that instantiate it are free of warnings under g++ as well: all headers, the libraries
+#                     and each tool; nothing is generated. A build with g++ has headers.clang instead.
+# headers.one_unit    All libraries compile as one unit, so no two files have the same name in an anonymous namespace.
 # headers.sanitized   g++ plans constant queries under -fsanitize=undefined as well.
 # An edit makes ninja check again only what includes it.
 
@@ -17,10 +18,11 @@ if(TARGET phantomdb_sql)
     set(definitions "$<TARGET_PROPERTY:phantomdb_sql,COMPILE_DEFINITIONS>")
     set(definitions "$<$<BOOL:${definitions}>:-D$<JOIN:${definitions},;-D>>")
     get_target_property(pg_query_headers PgQuery::PgQuery INTERFACE_INCLUDE_DIRECTORIES)
-    foreach(folder IN LISTS pg_query_headers libpq_INCLUDE_DIRS generated_folder)
+    foreach(folder IN LISTS pg_query_headers libpq_INCLUDE_DIRS)
         list(APPEND flags -idirafter "${folder}")
     endforeach()
 endif()
+list(APPEND flags "-I${generated_folder}")
 
 # Compiles `source` by the command given, and appends a file that says it went well to the list `checked`. Waits for `precompiled`.
 function(check_source name source)
@@ -111,6 +113,31 @@ if(GCC_COMPILER)
     add_build_suite(headers.sanitized default headers_sanitized)
 endif()
 
+set(units ${engine_sources})
+if(TARGET phantomdb_sql)
+    list(APPEND units ${crypto_sources} ${client_sources} ${testing_sources} ${sql_sources})
+endif()
+list(TRANSFORM units REPLACE "^.*/([^/]+/[^/]+)$" "\\1")
+list(LENGTH units last_unit)
+math(EXPR last_unit "${last_unit} - 1")
+set(units_of_batch 10)
+list(JOIN headers ">\n#include <" includes)
+file(CONFIGURE OUTPUT all_headers.cpp CONTENT "#include <${includes}>\n")
+
+if(TARGET phantomdb_sql AND Clang_FOUND)
+    set(checked "")
+    file(CONFIGURE OUTPUT one_unit.cpp CONTENT [[
+#include "all_headers.cpp"
+#include <phantomdb/phantomdb.ipp>
+#include <phantomdb/sql.ipp>
+#include <phantomdb/client.ipp>
+#include <phantomdb/testing.ipp>
+]])
+    check_source(one_unit "${CMAKE_CURRENT_BINARY_DIR}/one_unit.cpp" ${Clang_COMPILER} -fsyntax-only)
+    add_custom_target(headers_one_unit DEPENDS ${checked})
+    add_build_suite(headers.one_unit long headers_one_unit)
+endif()
+
 set(other_name gcc)
 set(other_compiler "${GCC_COMPILER}")
 list(APPEND flags -Wno-shadow -Wno-subobject-linkage)  # g++ takes joined files for headers: see cmake/toolchain.cmake.
@@ -121,14 +148,11 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 if(other_compiler)
     set(checked "")
-    list(JOIN headers ">\n#include <" whole)
-    set(whole "#include <${whole}>\n")
     set(programs "")
     if(other_name STREQUAL "clang" OR NOT PHANTOMDB_DEVELOPMENT)  # The development build compiles the examples with g++.
         file(GLOB programs CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/examples/*.cpp")
     endif()
     if(TARGET phantomdb_sql)
-        string(APPEND whole "#include <phantomdb/phantomdb.ipp>\n#include <phantomdb/sql.ipp>\n#include <phantomdb/client.ipp>\n#include <phantomdb/testing.ipp>\n")
         file(GLOB tools CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/tools/*")
         list(APPEND tools tests/cluster/program tests/compare/program tests/fuzz/program tests/raft/program tests/torture/program)
         foreach(tool IN LISTS tools)
@@ -141,13 +165,19 @@ if(other_compiler)
             endif()
         endforeach()
     endif()
-    file(CONFIGURE OUTPUT libraries.cpp CONTENT "${whole}")
-    foreach(source IN ITEMS "${CMAKE_CURRENT_BINARY_DIR}/libraries.cpp" LISTS programs)
+    # g++ needs 8 GB for all libraries in one unit, so they are checked in batches. Neighboring units share most of their headers.
+    foreach(first RANGE 0 ${last_unit} ${units_of_batch})
+        list(SUBLIST units ${first} ${units_of_batch} batch)
+        list(JOIN batch ">\n#include <" includes)
+        file(CONFIGURE OUTPUT units_${first}.cpp CONTENT "#include <${includes}>\n")
+        list(APPEND programs "${CMAKE_CURRENT_BINARY_DIR}/units_${first}.cpp")
+    endforeach()
+    foreach(source IN ITEMS "${CMAKE_CURRENT_BINARY_DIR}/all_headers.cpp" LISTS programs)
         cmake_path(GET source STEM name)
         cmake_path(GET source PARENT_PATH folder)
         cmake_path(GET folder STEM folder)
         check_source(${other_name}_${folder}_${name} "${source}" ${other_compiler} -fsyntax-only "-I${PROJECT_SOURCE_DIR}/tests"
-                     -idirafter "${PROJECT_SOURCE_DIR}")
+                     "-I${PROJECT_SOURCE_DIR}")
     endforeach()
     add_custom_target(headers_${other_name} DEPENDS ${checked})
     add_build_suite(headers.${other_name} default headers_${other_name})
