@@ -11,6 +11,7 @@
 #include <phantomdb/plan/rewrite_names.hpp>
 
 #include <algorithm>
+#include <cstdio>
 #include <future>
 #include <map>
 #include <memory>
@@ -177,7 +178,7 @@ void run_with_other_settings(std::vector<script_statement> const& statements, st
     }
 }
 
-/// Those that PHANTOMDB_SCRIPTS names; all without it.
+/// Returns the scripts that PHANTOMDB_SCRIPTS names, or all. With PHANTOMDB_SCRIPTS_PART=2/3, it returns the second third.
 std::vector<std::filesystem::path> chosen_scripts() {
     char const* const chosen = std::getenv("PHANTOMDB_SCRIPTS");
     std::regex const wanted(chosen != nullptr ? chosen : "");
@@ -188,7 +189,14 @@ std::vector<std::filesystem::path> chosen_scripts() {
     }
     std::sort(files.begin(), files.end());
     REQUIRE(!files.empty());
-    return files;
+    char const* const part = std::getenv("PHANTOMDB_SCRIPTS_PART");
+    if (part == nullptr) return files;
+    std::size_t number = 0, count = 0;
+    REQUIRE(std::sscanf(part, "%zu/%zu", &number, &count) == 2);
+    REQUIRE((number >= 1 && number <= count));
+    std::vector<std::filesystem::path> share;
+    for (std::size_t i = number - 1; i < files.size(); i += count) share.push_back(files[i]);
+    return share;
 }
 
 /// Unless `groups` is 0, every table is hashed over so many Raft groups.
