@@ -7,7 +7,7 @@ if(NOT PHANTOMDB_SQL)
     string(APPEND other_folders "|sql.*|server|client|fuzz|cluster|compare|phantomd|phantomsql|subscriptions")
 endif()
 # These need no SQL library.
-set(engine_folders "base|codec|env|mvcc|query|raft|schema|sim|storage|value")
+set(engine_folders "base|codec|database|env|mvcc|query|raft|schema|sim|storage|value")
 # These start phantomd or phantomsql.
 set(server_folders "chinook|client|cluster|compare|phantomd|phantomsql|sql|sql_connection")
 # These spend more time in their own code than the compiler needs to optimize it.
@@ -49,11 +49,10 @@ set_target_properties(statement_comparison PROPERTIES PHANTOMDB_JOINS_FILES ON)
 
 # Makes up what clients send and looks for what ends a server: for test_fuzz, and for the program in fuzz/program.
 if(PHANTOMDB_SQL)
-    join_subfolders(fuzz fuzzing_sources)
+    file(GLOB fuzzing_sources CONFIGURE_DEPENDS fuzz/sessions/*.cpp)
     add_library(session_fuzzing STATIC ${fuzzing_sources})
     target_include_directories(session_fuzzing PUBLIC "${CMAKE_CURRENT_SOURCE_DIR}")
     target_link_libraries(session_fuzzing PUBLIC test_paths phantomdb_sql PRIVATE phantomdb_strict)
-    set_target_properties(session_fuzzing PROPERTIES PHANTOMDB_JOINS_FILES ON)
 endif()
 
 # Registers the test cases of `file` that match `tags` as one test. The other arguments are those of add_suite.
@@ -107,10 +106,13 @@ foreach(folder IN LISTS folders)
         target_link_libraries(${program} PRIVATE session_fuzzing)
     endif()
 
-    if(folder STREQUAL "sql")  # The scripts mostly wait for locks and servers, so they start early and run beside other tests.
-        add_catch_suite(sql.scripts quick sql scripts "[one_server]" COST 900 TIMEOUT 1800)
-        add_catch_suite(sql.scripts_with_other_settings default sql scripts "[other_settings]" COST 900 TIMEOUT 1800)
-        add_catch_suite(sql.scripts_on_clusters default sql scripts "~[one_server]~[other_settings]" COST 900 TIMEOUT 1800)
+    if(folder STREQUAL "sql")  # The scripts mostly wait for locks and servers, so they start early, in several parts.
+        foreach(part 1 2 3 4)
+            set(options ENVIRONMENT PHANTOMDB_SCRIPTS_PART=${part}/4 TIMEOUT 1800)
+            add_catch_suite(sql.scripts.${part} quick sql scripts "[one_server]" COST 150 ${options})
+            add_catch_suite(sql.scripts_with_other_settings.${part} default sql scripts "[other_settings]" COST 500 ${options})
+        endforeach()
+        add_catch_suite(sql.scripts_on_clusters default sql scripts "~[one_server]~[other_settings]" COST 300 TIMEOUT 1800)
         list(FILTER sources EXCLUDE REGEX "/scripts.cpp$")
     endif()
     set(tier default)

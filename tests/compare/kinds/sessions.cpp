@@ -10,7 +10,7 @@
 namespace phantomdb::compare {
 namespace {
 
-constexpr int holder = 1, waiter = 2;
+constexpr int holder = 1, blocked = 2;
 
 std::string ways_to_lock(round& r) {
     return r.random.pick({" for update", " for no key update", " for share", " for key share"});
@@ -50,16 +50,16 @@ void wait_for_rows(round& r) {
                                   : " where " + by.text + r.make.comparator() + r.make.constant_near(by);
     };
     r.say("begin", {.session = holder});
-    r.say("begin" + isolation(r), {.session = waiter});
-    r.say("select count(*) from " + in.name, {.session = waiter});
+    r.say("begin" + isolation(r), {.session = blocked});
+    r.say("select count(*) from " + in.name, {.session = blocked});
     bool const held = r.run(wish(r, in, written, where()), {.session = holder}).ok();
     std::string wanted = wish(r, in, written, where());
     if (wanted.starts_with("select")) wanted += r.random.pick({"", "", " nowait", " skip locked"});
     if (!held) wanted = "select 1";
-    r.send(wanted, waiter);
+    r.send(wanted, blocked);
     end(r, holder);
-    r.answer(waiter);
-    end(r, waiter);
+    r.answer(blocked);
+    end(r, blocked);
 }
 
 void wait_for_key(round& r) {
@@ -81,13 +81,13 @@ void wait_for_key(round& r) {
     bool const removes = r.random.one_in(3);
     if (removes && !r.run(insert).ok()) return;
     r.say("begin", {.session = holder});
-    r.say("begin" + isolation(r), {.session = waiter});
-    r.say("select count(*) from " + in.name, {.session = waiter});
+    r.say("begin" + isolation(r), {.session = blocked});
+    r.say("select count(*) from " + in.name, {.session = blocked});
     r.say(removes ? "delete from " + in.name + by_key : insert, {.session = holder});
-    r.send(insert + r.random.pick({"", "", " on conflict do nothing"}), waiter);
+    r.send(insert + r.random.pick({"", "", " on conflict do nothing"}), blocked);
     end(r, holder);
-    r.answer(waiter);
-    end(r, waiter);
+    r.answer(blocked);
+    end(r, blocked);
 }
 
 void wait_for_reference(round& r) {
@@ -118,12 +118,12 @@ void wait_for_reference(round& r) {
     // waits for the first one. Either may then have to give way.
     bool const removes_first = reference->is_deferred || r.random.one_in(2);
     r.say("begin", {.session = holder});
-    r.say("begin", {.session = waiter});
+    r.say("begin", {.session = blocked});
     r.say(removes_first ? remove : refer, {.session = holder});
-    r.send(removes_first ? refer : remove, waiter);
+    r.send(removes_first ? refer : remove, blocked);
     end(r, holder);
-    r.answer(waiter);
-    end(r, waiter);
+    r.answer(blocked);
+    end(r, blocked);
 }
 
 void take_from_queue(round& r) {
@@ -147,33 +147,33 @@ void take_from_queue(round& r) {
                " using taken where " + queue.name + "." + key + " = taken." + key + " returning " + queue.name + ".*";
     };
     r.say("begin", {.session = holder});
-    r.say("begin", {.session = waiter});
-    for (int i = r.random.between(2, 5); i > 0; --i) r.say(take(), {.session = r.random.pick({holder, waiter})});
+    r.say("begin", {.session = blocked});
+    for (int i = r.random.between(2, 5); i > 0; --i) r.say(take(), {.session = r.random.pick({holder, blocked})});
     end(r, holder);
-    r.say(take(), {.session = waiter});
-    end(r, waiter);
+    r.say(take(), {.session = blocked});
+    end(r, blocked);
 }
 
 void read_old_rows(round& r) {
     table const& in = r.make.any_table();
     std::string const name = in.name;
-    r.say("begin isolation level repeatable read", {.session = waiter});
-    r.say("select count(*) from " + name, {.session = waiter});
+    r.say("begin isolation level repeatable read", {.session = blocked});
+    r.say("select count(*) from " + name, {.session = blocked});
     for (int i = r.random.between(1, 4); i > 0; --i) r.run_another(place::beside_cursor);
     source const rows = r.make.use(*r.tables.find(name));
-    r.say("select * from " + name, {.session = waiter});
+    r.say("select * from " + name, {.session = blocked});
     r.say("select " + r.make.aggregate(sql_type::int8, rows.fields) + " from " + rows.text + " where " +
               r.make.condition(rows.fields, 1),
-          {.session = waiter});
+          {.session = blocked});
     // Rows that were changed since cannot be changed any more.
     std::string const set = assignments(r, *r.tables.find(name), rows.fields);
     if (set.empty() || r.random.one_in(2)) {
-        r.say("delete from " + rows.text + " where " + r.make.condition(rows.fields, 0), {.session = waiter});
+        r.say("delete from " + rows.text + " where " + r.make.condition(rows.fields, 0), {.session = blocked});
     } else {
         r.say("update " + rows.text + " set " + set + " where " + r.make.condition(rows.fields, 0),
-              {.session = waiter});
+              {.session = blocked});
     }
-    end(r, waiter);
+    end(r, blocked);
 }
 
 }  // namespace phantomdb::compare
