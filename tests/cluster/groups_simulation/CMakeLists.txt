@@ -7,6 +7,8 @@ file(CONFIGURE OUTPUT joined.cpp CONTENT "#include <${includes}>\n")
 add_executable(simulate_groups "${CMAKE_CURRENT_BINARY_DIR}/joined.cpp")
 target_include_directories(simulate_groups PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_link_libraries(simulate_groups PRIVATE phantomdb_sql phantomdb_strict CLI11::CLI11)
+# Clang reports that std::stable_sort of libstdc++ 12 calls a deprecated function.
+target_compile_options(simulate_groups PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
 set_target_properties(simulate_groups PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}" PHANTOMDB_LEVEL O1
                                                  PHANTOMDB_JOINS_FILES ON)
 
