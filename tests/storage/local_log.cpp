@@ -305,6 +305,27 @@ TEST_CASE("a group that found no room comes back neither after a restart nor aft
     }
 }
 
+TEST_CASE("a group that found no room and cannot be truncated has an unknown outcome") {
+    sim::environment environment;
+    auto log = open_log(environment);
+    log->wait_durable(log->append("one"));
+    environment.machine().set_capacity(environment.machine().used() + 100);
+    environment.machine().add_fault(sim::fault::in(sim::call_kind::truncate, 0, sim::fault::for_ever, ENOSPC));
+    lsn_type last = 0;
+    for (int i = 0; i < 12; ++i) last = log->append(std::string(1000, 'x'));
+    std::string hint;
+    try {
+        log->wait_durable(last);
+    } catch (error const& failure) {
+        CHECK(failure.code == errc::disk_full);
+        hint = failure.hint;
+    }
+    CHECK(hint.starts_with("What the disk holds is not known"));
+    auto restarted = environment.restarted();
+    restarted.machine().set_capacity(~std::uint64_t{0});
+    CHECK(contents(restarted).size() > 1);  // Some records of the failed group were complete.
+}
+
 TEST_CASE("a log whose last record was not filled up to a multiple of 8 can be opened") {
     sim::environment environment;
     {

@@ -236,7 +236,9 @@ private:
                 throw torture_finding{"after " + std::string(sim::name_of(last.kind)) + " failed: " + said};
         }
         bool const syncing = last.kind == sim::call_kind::sync || last.kind == sim::call_kind::sync_directory;
-        was_refused_ = e.code == errc::disk_full && (last.number == 0 || !syncing);
+        // The removal of a spill file can fail after a sync has, so the last failure is not always the cause.
+        bool const is_unknown = e.hint.starts_with("What the disk holds is not known");
+        was_refused_ = e.code == errc::disk_full && (last.number == 0 || !syncing) && !is_unknown;
     }
 
     subject const& subject_;

@@ -344,6 +344,7 @@ private:
         try {
             writer_.take_back(end_.offset);
         } catch (...) {
+            refused_.pop_back();  // Complete records may remain in the file, so their outcome is unknown.
             poison(std::current_exception());
         }
     }
