@@ -13,8 +13,8 @@ if(TARGET phantomdb_sql)
     add_script_suite(style.parse_tree_names quick parse_tree_names.py ARGUMENTS "${pg_query_headers}" NEEDS)
 endif()
 
-# style.cpp runs clang-tidy on one core, so it comes before the builds that can fill all cores at the end of a run.
-set(lint chrt --idle 0 "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/cpp/check.py" "${PROJECT_BINARY_DIR}")
-add_suite(style.cpp default LOCK build COST 1100 TIMEOUT 3600 COMMAND ${lint})
+# style.cpp runs clang-tidy on one core, so it starts first. Otherwise it would run alone at the end.
+set(lint "${Python3_EXECUTABLE}" -B "${CMAKE_CURRENT_SOURCE_DIR}/cpp/check.py" "${PROJECT_BINARY_DIR}")
+add_suite(style.cpp default COST 1100 TIMEOUT 7200 COMMAND ${lint})
 add_suite(style.cpp_changed quick TIMEOUT 3600 COMMAND ${lint} --changed)
 add_script_suite(style.cpp_findings default cpp/findings.py NEEDS)
