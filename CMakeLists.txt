@@ -8,7 +8,8 @@ if(CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR OR CMAKE_PROJECT_VERSION)
 else()  # A parent without a version would get this one as its own, in CMAKE_PROJECT_VERSION.
     set(version_argument "")
 endif()
-if(PHANTOMDB_DEVELOPMENT AND NOT CMAKE_CXX_COMPILER AND NOT CMAKE_TOOLCHAIN_FILE AND NOT DEFINED ENV{CXX})
+if(PHANTOMDB_DEVELOPMENT AND NOT CMAKE_CXX_COMPILER AND NOT CMAKE_TOOLCHAIN_FILE AND NOT DEFINED ENV{CXX}
+   AND NOT DEFINED ENV{PHANTOMDB_CONDA})
     include(cmake/clang.cmake)
 endif()
 project(phantomdb ${version_argument} LANGUAGES CXX DESCRIPTION "A database that is one template core")
@@ -240,4 +241,6 @@ endif()
 
 if(PHANTOMDB_DEVELOPMENT AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_SYSTEM_NAME STREQUAL "Linux" AND NOT CMAKE_CROSSCOMPILING)
     include(development)
+elseif(PHANTOMDB_DEVELOPMENT AND PHANTOMDB_TESTS)
+    message(WARNING "The fast development build needs clang, and this folder has ${CMAKE_CXX_COMPILER}. Remove the folder to change that.")
 endif()

@@ -103,7 +103,7 @@ foreach(target IN LISTS targets)
     if(target_PHANTOMDB_USERS_COMPILER AND GCC_FOUND)
         string(APPEND traits +gcc)
         list(APPEND launcher --with "${GCC_COMPILER}")
-    elseif(target_TYPE MATCHES "^(EXECUTABLE|SHARED_LIBRARY)$" AND target_LINK_LIBRARIES MATCHES "phantomdb_sql")
+    elseif(target_TYPE MATCHES "^(EXECUTABLE|SHARED_LIBRARY)$" AND target_LINK_LIBRARIES MATCHES "phantomdb_sql" AND PHANTOMDB_SQL)
         # The linker keeps the first copy of an inline function, so the optimized objects come before the program's own.
         if(NOT target_PHANTOMDB_LEVEL STREQUAL "O1")
             target_link_options(${target} PRIVATE $<TARGET_FILE:phantomdb_engine> $<TARGET_FILE:phantomdb_sql>)

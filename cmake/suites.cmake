@@ -6,6 +6,7 @@ set(PHANTOMDB_TIME_FACTOR 1 CACHE STRING "Multiplies the time limits of tests, f
 set(first_targets phantomd phantomsql stalling_disk test_sql)
 set(needs_file "${PROJECT_BINARY_DIR}/test_needs.txt")
 file(WRITE "${needs_file}" "")
+add_custom_target(test_programs)  # Builds what the quick and default tiers need.
 
 # add_suite(<name> <quick|default|long> COMMAND <word>... [NEEDS <target>...] [TIMEOUT <seconds>] [ENVIRONMENT <name=value>...]
 #           [LOCK <resource>] [COST <seconds>])
@@ -40,6 +41,9 @@ function(add_suite name tier)
     if(suite_COST)
         set_tests_properties(${name} PROPERTIES COST ${suite_COST})
     endif()
+    if(suite_NEEDS AND NOT tier STREQUAL "long")
+        add_dependencies(test_programs ${suite_NEEDS})
+    endif()
     list(JOIN suite_NEEDS " " needs)
     file(APPEND "${needs_file}" "${name} ${needs}\n")
     list(REMOVE_ITEM suite_NEEDS ${first_targets})
@@ -50,14 +54,15 @@ endfunction()
 
 # add_script_suite(<name> <tier> <script> [ARGUMENTS <word>...] <the options of add_suite>)
 #
-# Runs a Python script of the current folder. By default, its argument is the build folder, and it needs both programs.
+# Runs a Python script of the current folder. By default, its argument is the build folder, and it needs both programs and
+# the library that stalls their disks.
 function(add_script_suite name tier script)
     cmake_parse_arguments(PARSE_ARGV 3 script "" "TIMEOUT;LOCK;COST" "ARGUMENTS;NEEDS;ENVIRONMENT")
     if(NOT script_ARGUMENTS AND NOT "ARGUMENTS" IN_LIST script_KEYWORDS_MISSING_VALUES)
         set(script_ARGUMENTS "${PROJECT_BINARY_DIR}")
     endif()
     if(NOT script_NEEDS AND NOT "NEEDS" IN_LIST script_KEYWORDS_MISSING_VALUES)
-        set(script_NEEDS phantomd phantomsql)
+        set(script_NEEDS phantomd phantomsql stalling_disk)
     endif()
     foreach(option TIMEOUT LOCK COST ENVIRONMENT NEEDS)
         if(script_${option})
@@ -83,12 +88,12 @@ endfunction()
 # Adds a test that builds `target`. If the target does not compile, the other tests still run. These tests start first and run at
 # idle priority, so they use the time in which other tests wait, and give way as soon as one of those wakes up.
 function(add_build_suite name tier target)
-    add_suite(${name} ${tier} LOCK build COST 1000 TIMEOUT 3600
+    add_suite(${name} ${tier} LOCK build COST 1000 TIMEOUT 14400
               COMMAND chrt --idle 0 "${CMAKE_COMMAND}" --build "${PROJECT_BINARY_DIR}" --target ${target} -- -k 0)
 endfunction()
 
-# tools/test names the targets in the environment. Plain ctest builds the target `all`.
+# tools/test names the targets in the environment. Plain ctest builds the target test_programs.
 add_test(NAME build.programs
-         COMMAND sh -c "exec chrt --idle 0 \"$0\" --build \"$1\" --target \${PHANTOMDB_TARGETS:-all} -- -k 0" "${CMAKE_COMMAND}"
+         COMMAND sh -c "exec chrt --idle 0 \"$0\" --build \"$1\" --target \${PHANTOMDB_TARGETS:-test_programs} -- -k 0" "${CMAKE_COMMAND}"
                  "${PROJECT_BINARY_DIR}")
 set_tests_properties(build.programs PROPERTIES FIXTURES_SETUP programs RESOURCE_LOCK build COST 2000 TIMEOUT 14400)

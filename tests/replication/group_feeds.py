@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Change feeds of tables in several Raft groups, on real servers, through moves and kills.
 
-`group_feeds.py BUILD_FOLDER Long` runs the slower tests, which ctest leaves out.
+`group_feeds.py BUILD_FOLDER Long` runs the slower tests, which tools/test --long includes.
 """
 
 from __future__ import annotations
@@ -20,6 +20,7 @@ from collections.abc import Callable, Iterator
 
 import stage
 from stage import PHANTOMD, Client, servers
+from tiers import sized
 
 ROWS = 40
 TABLE = "create table items (id int primary key, balance int not null, writes int not null)"
@@ -332,5 +333,5 @@ class Long(GroupFeeds):
 
 
 if __name__ == "__main__":
-    sys.argv[1:] = sys.argv[1:] or ["Feeds"]
+    sys.argv[1:] = sys.argv[1:] or sized(["Feeds"], ["Feeds", "Long"])
     stage.main()

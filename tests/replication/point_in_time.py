@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The WAL archive of a cluster, and restores to points in time from it, on real servers.
 
-`point_in_time.py BUILD_FOLDER Long` runs the slower tests, which ctest leaves out.
+`point_in_time.py BUILD_FOLDER Long` runs the slower tests, which tools/test --long includes.
 """
 
 import contextlib
@@ -19,6 +19,7 @@ from collections.abc import Callable, Iterator
 
 import stage
 from stage import Client, psql, servers
+from tiers import sized
 
 ACCOUNTS = 40
 POSITION_BYTES = 52
@@ -356,5 +357,5 @@ class Long(Archiving):
 
 
 if __name__ == "__main__":
-    sys.argv[1:] = sys.argv[1:] or ["PointInTime"]
+    sys.argv[1:] = sys.argv[1:] or sized(["PointInTime"], ["PointInTime", "Long"])
     stage.main()

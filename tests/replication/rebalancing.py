@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Shards move between Raft groups on real servers, under load and through kills. docs/internals/rebalancing.md.
 
-`rebalancing.py BUILD_FOLDER Growth ManyKills` runs the long tests, which ctest leaves out.
+`rebalancing.py BUILD_FOLDER Growth ManyKills` runs the long tests, which tools/test --long includes.
 """
 
 import concurrent.futures
@@ -15,6 +15,7 @@ import time
 from collections.abc import Iterator
 
 from stage import PHANTOMD, Client, Stage, crash, main, psql, servers
+from tiers import sized
 
 ACCOUNTS = 3000
 SUMS = "select count(*), sum(balance) from accounts"
@@ -244,5 +245,5 @@ class Growth(Rebalancing):
 
 
 if __name__ == "__main__":
-    sys.argv[1:] = sys.argv[1:] or ["Moves", "Kills"]
+    sys.argv[1:] = sys.argv[1:] or sized(["Moves", "Kills"], ["Moves", "Kills", "Growth", "ManyKills"])
     main()

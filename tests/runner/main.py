@@ -55,6 +55,7 @@ def configure(preset: str, is_long: bool) -> pathlib.Path:
     result = subprocess.run(["cmake", "--preset", preset, *options], cwd=PROJECT, capture_output=True, text=True, check=False)
     if result.returncode != 0:
         raise StepFailed(f"{result.stdout}{result.stderr}\ncmake could not configure the preset {preset}")
+    print(result.stderr, end="", flush=True)
     return PROJECT / "build" / preset
 
 
