@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Transactions, snapshots and DDL over several Raft groups, on real servers."""
 
+import itertools
 import re
 import signal
 import subprocess
@@ -150,6 +151,16 @@ class Groups(stage.Stage):
         self.assertLess(int(self.sql(self.nodes[0], position)[0]) - before, 10 + 2 * seconds)
         self.assertEqual(self.sql(self.nodes[1], "select sum(balance) from accounts"), [str(100 * ACCOUNTS + 1200)])
 
+    def test_a_write_by_unique_key_sees_the_last_write_of_another_node(self):
+        self.start_groups()
+        self.sql(self.nodes[0], "create table users (id int primary key, email int unique, visits int)")
+        with Client(self.nodes[0]) as first, Client(self.nodes[1]) as second, Client(self.nodes[2]) as third:
+            for email, (writer, other) in enumerate(list(itertools.permutations((first, second, third), 2)) * 25):
+                self.assertEqual(writer(f"insert into users values ({1000 + email}, {email}, 0)"), [])
+                self.assertEqual(other(f"update users set visits = visits + 1 where email = {email} returning visits"), ["1"])
+                self.assertEqual(writer(f"delete from users where id = {1000 + email} returning visits"), ["1"])
+                self.assertEqual(other(f"delete from users where email = {email} returning id"), [])
+
     def test_simple_statements_do_not_need_the_root(self):
         self.start_groups("--set", "phantomdb.election_timeout=4000", "--set", "phantomdb.cluster_timeout=60000")
         self.sql(
@@ -254,7 +265,8 @@ class Groups(stage.Stage):
 
     def nodes_by_role(self, nodes):
         """Returns the leader first."""
-        leader = self.leader_of(nodes)
+        self.eventually(nodes[0], "select count(*) from phantom.cluster where role = 'leader'", ["1"])
+        leader = nodes[int(self.sql(nodes[0], "select node from phantom.cluster where role = 'leader'")[0]) - 1]
         return sorted(nodes, key=lambda node: node is not leader)
 
 
