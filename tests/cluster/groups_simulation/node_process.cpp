@@ -16,7 +16,7 @@ constexpr std::int64_t first_wall_time_us = 1'704'067'200'000'000;
 struct node_process::services {
     services(node_process& host, raft_replica const& root)
         : calls(host, host.id_, host.world_.random()),
-          groups(host, host.id_, host.world_.random(), root.parts(), host, host.world_.plan.limits),
+          groups(host, host.id_, host.world_.random(), root.parts(), host, host.world_.plan.limits_of(host.id_)),
           leader_side(host, root.shard(), groups.root()),
           shards(host, root.shard(), host.world_.random(), {}) {
         groups.send_requests_by(shards.serve_groups([this](std::string_view request, mvcc::interrupt const& cancel) {

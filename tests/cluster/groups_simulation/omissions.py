@@ -100,14 +100,12 @@ OMISSIONS: dict[str, list[Edit]] = {
     "votes_by_entry": [replace("replica_orders.ipp", "stored_record(order.id) ||", "(!OMIT && stored_record(order.id)) ||")],
     "recovery_without_refusal": [skip("replica_orders.ipp", "commit_records(std::move(batch), epoch);")],
     "aborts_on_timeout": [
-        replace("two_phase.ipp", "outcome(std::ranges::max(votes)) :", "outcome(std::ranges::max(votes)) : OMIT ? outcome() :")],
+        replace("two_phase.ipp", "resolution{std::ranges::max(votes)} :", "resolution{std::ranges::max(votes)} : OMIT ? resolution{} :")],
     "outcome_forgotten_at_once": [
         replace("replica_orders.ipp", "batch.erase(mvcc::held_label_key(name));",
                 "if (OMIT) batch.erase(request.id.record_key()); batch.erase(mvcc::held_label_key(name));")],
     "outcome_forgotten_before_client": [
-        replace("two_phase.ipp", "auto const process = finished_below.find(id.process);",
-                "auto const process = OMIT ? finished_below.end() : finished_below.find(id.process);"),
-        skip("two_phase.ipp", "if (now - silent_since_.try_emplace(")],
+        falsify("two_phase.ipp", "id.number >= process->second")],
 
     # ---- DDL ----
     "definition_in_root_only": [
@@ -130,8 +128,10 @@ OMISSIONS: dict[str, list[Edit]] = {
     "deadlocks_across_groups_stay": [skip("node.ipp", "deadlocks_->tick();")],
     "unlocked_writes_overtake": [skip("replica_orders.ipp", "await_earlier_writers(history_,")],
     "failed_prepare_keeps_its_lock": [skip("replica_orders.ipp", "if (caller.owner != nullptr) shard().locks().release_since(")],
-    "late_prepare_is_accepted": [falsify("replica_orders.ipp", "node_.commits().is_forgotten(order.id)")],
-    "forgotten_commit_counts_as_aborted": [skip("two_phase.ipp", "if (decided && !decided->has_value() && is_late())")],
+    "late_prepare_is_accepted": [
+        falsify("replica_orders.ipp", "node_.commits().is_forgotten(order.id)"),
+        falsify("replica_orders.ipp", "may_have_expired(shard(), order.id)")],
+    "forgotten_commit_counts_as_aborted": [skip("two_phase.ipp", "if (process == finished_below.end()) expired[")],
     "lost_commit_counts_as_aborted": [
         replace("history.ipp", "if (mark.ends_with(", "if (!OMIT && mark.ends_with(")],
     "open_snapshots_are_not_reported": [skip("snapshot_reports.ipp", "needs.times.insert(one.time);")],

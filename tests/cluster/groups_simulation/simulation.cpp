@@ -34,6 +34,7 @@ scenario draw_scenario(world& context) {
     if (random.chance(1, 6)) plan.limits.abandon_after = milliseconds(3000);
     if (random.chance(1, 2)) plan.limits.pages.first_page_bytes = plan.limits.pages.page_bytes = 20;
     plan.limits.pages.write_slots = 1;
+    plan.has_fast_timers = plan.has_faults && random.chance(1, 6);
     return plan;
 }
 

@@ -18,6 +18,9 @@ enum class commit_state : char { absent = 0, prepared = 'p', committed = 'c', ab
 
 struct commit_record {
     static constexpr std::size_t time_offset = 1;
+    /// A reply has this time with the state `aborted` if the refusal may have replaced an expired record. It is never
+    /// stored, and earlier releases ignore it.
+    static constexpr group_time after_expiry = newest_time;
 
     commit_state state = commit_state::absent;
     group_time time = 0;  ///< This is the group's time when it prepared, or else the commit time.

@@ -18,6 +18,7 @@
 ///     18 · 't'                                →  the time of this entry and of those that follow it
 ///     18 · 'v'                                →  the schema version, which rises with each DDL commit
 ///     18 · 'w' · u64 shard                    →  the generation of a shard that the group owns
+///     18 · 'x' · u64 process                  →  the greatest commit number whose record expired without a report
 ///
 /// Only as locks, and except for the first only in the root group:
 ///
@@ -61,6 +62,7 @@ enum class group_key_kind : char {
     unplaced = 'u',
     schema_version = 'v',
     ownership = 'w',
+    expired_commits = 'x',
     everywhere = 'y'
 };
 
@@ -128,6 +130,7 @@ struct commit_id {
 
     std::string bytes() const { return big_endian(process) + big_endian(number); }
     std::string record_key() const { return group_key(group_key_kind::commit_record) + bytes(); }
+    std::string expiry_key() const { return group_key(group_key_kind::expired_commits) + big_endian(process); }
     /// Returns its name among the prepared transactions of a shard.
     std::string held_name() const { return '\0' + bytes(); }
     static commit_id of_record(std::string_view key) {

@@ -39,6 +39,12 @@ private:
     mvcc::lock_owner owner_;
 };
 
+/// Returns whether any leader of the group may have deleted the commit's record while its session still needed it.
+/// The caller must look for the record first.
+bool may_have_expired(mvcc::local_shard& shard, commit_id id) {
+    return id.number <= stored_number(shard.stored(), id.expiry_key());
+}
+
 /// The log gives a batch that ends with this record its commit time (stamped_entry.hpp).
 void add_feed_clock(storage::write_batch& batch) { batch.put(feed_clock_key(), big_endian(mvcc::unstamped)); }
 
@@ -283,7 +289,7 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
     // Whoever refuses the transaction takes the same lock.
     if (!shard().locks().acquire(*caller.owner, order.id.record_key(), mvcc::lock_mode::update,
                                  mvcc::lock_wait::skip) ||
-        stored_record(order.id) || node_.commits().is_forgotten(order.id))
+        stored_record(order.id) || node_.commits().is_forgotten(order.id) || may_have_expired(shard(), order.id))
         throw refusal();
     storage::write_batch record;
     group_time const wanted_vote = order.is_stamped ? mvcc::unstamped : 0;
@@ -317,18 +323,23 @@ void group_replica::commit_records(storage::write_batch batch, std::uint64_t epo
 commit_record group_replica::find_record(record_request const& request) {
     std::uint64_t const epoch = require_leader();
     if (!request.refuses) close_below(newest_time, epoch);
+    auto const with_expiry = [&](commit_record record) {
+        if (record.state == commit_state::aborted && may_have_expired(shard(), request.id))
+            record.time = commit_record::after_expiry;
+        return record;
+    };
     for (;; node_.pause(record_poll)) {
         record_locks locks(shard());
         bool const is_locked = request.refuses && locks.try_lock(request.id.record_key());
         if (auto record = stored_record(request.id); record || !request.refuses)
-            return record.value_or(commit_record{});
+            return with_expiry(record.value_or(commit_record{}));
         if (shard().epoch() != epoch) throw not_served_here();
         if (!is_locked) continue;  // The prepare is on its way through the log.
         commit_record const refusal{commit_state::aborted, 0, request.participants};
         storage::write_batch batch;
         batch.put(request.id.record_key(), refusal.bytes());
         commit_records(std::move(batch), epoch);
-        return refusal;
+        return with_expiry(refusal);
     }
 }
 

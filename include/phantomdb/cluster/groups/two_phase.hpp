@@ -5,7 +5,8 @@
 /// 2. A session that lacks a vote, or a participant that is undecided for a second, asks all participants. One without
 ///    a record first commits a refusal. A timeout alone never aborts.
 /// 3. The outcome goes to the root group first. Whoever sees it in another group therefore finds it in the root too.
-/// 4. Records are kept until the session's node reports that all participants have the outcome, or has gone.
+/// 4. Records are kept until the session's node reports that all participants have the outcome. Without reports,
+///    a record expires, and its group stores that. A refusal of such a commit no longer proves an abort to the client.
 #pragma once
 
 #include <phantomdb/cluster/groups/messages.hpp>
@@ -50,9 +51,14 @@ private:
     using milliseconds = std::chrono::milliseconds;
     using outcome = std::optional<group_time>;  // It is absent for an abort.
     struct delivery;
+    struct resolution {
+        outcome decided;  // Every participant that is still prepared must apply this.
+        // If this is false, the commit may have been made in a group whose record has expired or was lost.
+        bool is_certain = true;
+    };
 
     /// Throws 57P03 if the participants that answer cannot tell.
-    outcome find_outcome(commit_id id, std::vector<group_id> const& participants);
+    resolution find_outcome(commit_id id, std::vector<group_id> const& participants);
     /// Throws 57P03 unless all participants have applied the outcome.
     void announce(commit_id id, std::vector<group_id> const& participants, outcome decided,
                   std::optional<milliseconds> patience = {});
@@ -61,7 +67,8 @@ private:
     bool is_abandoned(commit_id id, commit_record const& record);
 
     group_node& node_;
-    std::map<std::uint64_t, milliseconds> silent_since_;  // It has processes. Only `forget_records` uses it.
+    // When each record of a process that does not report was first seen. Only `forget_records` uses this map.
+    std::map<commit_id, milliseconds> unreported_since_;
 
     mutable std::mutex mutex_;
     std::uint64_t last_number_ = 0;

@@ -21,6 +21,7 @@ struct two_phase_commits::delivery {
 
 void two_phase_commits::commit(std::vector<group_id> const& participants, prepare_function const& prepare,
                                bool awaits_outcomes) {
+    PHANTOMDB_ASSERT(!participants.empty() && std::ranges::is_sorted(participants));
     milliseconds const begun = node_.around().now();
     commit_id id{node_.process(), 0};
     {
@@ -38,12 +39,13 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     });
 
     auto const failure = std::ranges::find_if(failures, [](std::exception_ptr const& one) { return one != nullptr; });
-    // The others may then have taken this process for gone, and have forgotten a commit or a refusal.
+    // Leaders of earlier releases do not store that a record has expired. Distrusting a late abort narrows that gap.
     auto const is_late = [&] { return node_.around().now() - begun > node_.limits().abandon_after / 2; };
     std::optional<outcome> decided;
     try {
         bool const has_all_votes = failure == failures.end() && !is_late();
-        decided = has_all_votes ? outcome(std::ranges::max(votes)) : find_outcome(id, participants);
+        resolution const result = has_all_votes ? resolution{std::ranges::max(votes)} : find_outcome(id, participants);
+        if (result.is_certain) decided.emplace(result.decided);
     } catch (std::exception const&) {
         decided.reset();
     }
@@ -57,6 +59,7 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
         std::unique_lock hold(progress->mutex);
         node_.around().wait(hold, progress->changed, [&] { return progress->is_over; }, node_.limits().patience);
     }
+    PHANTOMDB_ASSERT(decided->has_value() || failure != failures.end());
     if (!*decided) std::rethrow_exception(*failure);
     ++node_.counters().two_phase_commits;
 }
@@ -74,7 +77,7 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
                 bool const may_change = patience && (!known || *known);  // An abort is final.
                 if (may_change) node_.root().catch_up();
                 if (may_change && std::ranges::any_of(participants, is_given_up)) known.reset();
-                if (!known) known = find_outcome(id, participants);
+                if (!known) known.emplace(find_outcome(id, participants).decided);
                 return announce(id, participants, *known, patience);
             } catch (error const&) {
                 patience = milliseconds(0);  // A participant has no leader, or no disk space.
@@ -96,7 +99,7 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
     return progress;
 }
 
-two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants) {
+two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants) {
     std::string const request = codec::pack(record_request{id, participants, true});
     std::vector<commit_record> records(participants.size());
     std::atomic<bool> lacks_group = false;
@@ -113,13 +116,18 @@ two_phase_commits::outcome two_phase_commits::find_outcome(commit_id id, std::ve
         }
     });
     auto const with = [&](commit_state state) { return std::ranges::find(records, state, &commit_record::state); };
-    if (auto const record = with(commit_state::committed); record != records.end()) return record->time;
-    if (with(commit_state::aborted) != records.end()) return std::nullopt;
+    if (auto const record = with(commit_state::committed); record != records.end()) return {record->time};
+    auto const proves_abort = [](commit_record const& record) {
+        return record.state == commit_state::aborted && record.time != commit_record::after_expiry;
+    };
+    // A committed record expires only when no participant is prepared, so those that still are can abort in any case.
+    if (with(commit_state::aborted) != records.end())
+        return {std::nullopt, !lacks_group && std::ranges::any_of(records, proves_abort)};
     if (auto const silent = with(commit_state::absent); silent != records.end())
         throw group_node::no_leader(participants[static_cast<std::size_t>(silent - records.begin())]);
     // No group that is left has the outcome. The rows of a lost group were given up, and with them this commit.
-    if (lacks_group) return std::nullopt;
-    return std::ranges::max(records, {}, &commit_record::time).time;
+    if (lacks_group) return {std::nullopt, false};
+    return {std::ranges::max(records, {}, &commit_record::time).time};
 }
 
 void two_phase_commits::announce(commit_id id, std::vector<group_id> const& participants, outcome decided,
@@ -170,7 +178,7 @@ void two_phase_commits::tick() {
             };
             auto const recover = [this, commit, end] {
                 try {
-                    announce(commit->id, commit->participants, find_outcome(commit->id, commit->participants));
+                    announce(commit->id, commit->participants, find_outcome(commit->id, commit->participants).decided);
                     ++node_.counters().recovered_commits;
                 } catch (std::exception const&) {
                     return end();  // The next tick tries again.
@@ -184,7 +192,7 @@ void two_phase_commits::tick() {
 
 bool two_phase_commits::is_abandoned(commit_id id, commit_record const& record) {
     milliseconds const now = node_.around().now();
-    if (now - silent_since_.try_emplace(id.process, now).first->second < node_.limits().abandon_after) return false;
+    if (now - unreported_since_.try_emplace(id, now).first->second < node_.limits().abandon_after) return false;
     std::string const request = codec::pack(record_request{id, record.participants, false});
     auto const map = node_.map();
     return std::ranges::none_of(record.participants, [&](group_id group) {
@@ -197,12 +205,17 @@ bool two_phase_commits::is_abandoned(commit_id id, commit_record const& record) 
 
 void two_phase_commits::forget_records(std::map<std::uint64_t, std::uint64_t> const& finished_below) {
     constexpr std::size_t most_at_once = 20'000;
-    std::erase_if(silent_since_, [&](auto const& process) { return finished_below.contains(process.first); });
+    // A record that outlasts its entry here gets a new one, and expires later.
+    milliseconds const oldest = node_.around().now() - 2 * node_.limits().abandon_after - node_.limits().patience;
+    std::erase_if(unreported_since_, [&](auto const& entry) {
+        return entry.second < oldest || finished_below.contains(entry.first.process);
+    });
     std::string const prefix = group_key(group_key_kind::commit_record);
     for (auto const& replica : node_.replicas()) {
         std::uint64_t const epoch = replica->shard().epoch();
         if (epoch == 0) continue;
         storage::write_batch batch;
+        std::map<std::string, std::uint64_t> expired;
         storage::database_snapshot const stored = replica->shard().stored();
         auto cursor = stored.cursor(prefix, codec::prefix_end(prefix));
         for (cursor.seek(prefix); cursor.valid() && cursor.key().starts_with(prefix) && batch.size() < most_at_once;
@@ -213,9 +226,12 @@ void two_phase_commits::forget_records(std::map<std::uint64_t, std::uint64_t> co
             auto const process = finished_below.find(id.process);
             if (process != finished_below.end() ? id.number >= process->second : !is_abandoned(id, record)) continue;
             batch.erase(cursor.key());
+            if (process == finished_below.end()) expired[id.expiry_key()] = id.number;
             std::lock_guard const hold(mutex_);
             last_forgotten_[id.process] = std::max(last_forgotten_[id.process], id.number);
         }
+        for (auto const& [key, number] : expired)
+            batch.put(key, big_endian(std::max(number, stored_number(stored, key))));
         if (!batch.empty()) replica->commit_records(std::move(batch), epoch);
     }
 }
