@@ -23,6 +23,7 @@ function(add_suite name tier)
     endif()
     math(EXPR suite_TIMEOUT "${suite_TIMEOUT} * ${PHANTOMDB_TIME_FACTOR}")
     list(APPEND suite_ENVIRONMENT PHANTOMDB_TIME_FACTOR=${PHANTOMDB_TIME_FACTOR})
+    list(APPEND suite_ENVIRONMENT "PYTHONPYCACHEPREFIX=${PROJECT_BINARY_DIR}/bytecode" PYTHONDONTWRITEBYTECODE=)
     if(PHANTOMDB_SANITIZE)  # Each process writes its reports to a file, because tests hide the output of servers and kill them.
         set(log "log_path=${PROJECT_BINARY_DIR}/sanitizer_reports/${name}")
         list(APPEND suite_ENVIRONMENT "ASAN_OPTIONS=${log}:strict_string_checks=1:detect_stack_use_after_return=1"
@@ -70,7 +71,7 @@ function(add_script_suite name tier script)
         endif()
     endforeach()
     cmake_path(ABSOLUTE_PATH script NORMALIZE)
-    add_suite(${name} ${tier} ${script_UNPARSED_ARGUMENTS} COMMAND "${Python3_EXECUTABLE}" -B "${script}" ${script_ARGUMENTS})
+    add_suite(${name} ${tier} ${script_UNPARSED_ARGUMENTS} COMMAND "${Python3_EXECUTABLE}" "${script}" ${script_ARGUMENTS})
 endfunction()
 
 # add_server_suites(<tier> <stem>... [TIMEOUT <seconds>])

@@ -115,7 +115,6 @@ class Python(Language):
     def install(self) -> None:
         self.need((3, 11), sys.executable, "--version")
         shutil.copy(SDK / "conformance/python/requirements.txt", self.cache)
-        os.environ["PIP_COMPILE"] = "0"  # most of Django is never imported
         toolchains.python(self.cache, "requirements.txt")
         self.environment["PYTHONPATH"] = f"{self.work / 'file'}:{self.cache / 'packages'}"
         self.environment.pop("PYTHONDONTWRITEBYTECODE", None)

@@ -1,4 +1,7 @@
 """Installs and builds the tests of a driver with the toolchain that its manifest belongs to."""
+import fcntl
+import hashlib
+import importlib.util
 import os
 import pathlib
 import shutil
@@ -29,13 +32,26 @@ def psql(work, _):
 
 
 def python(work, manifest):
-    if subprocess.run([sys.executable, "-m", "pip", "--version"], capture_output=True).returncode:
-        raise Missing("Python has no pip")
-    if is_new(work, manifest):
-        shutil.rmtree(work / "packages", ignore_errors=True)
-        fetch(work, [sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--root-user-action=ignore",
-                     "--only-binary=:all:", "--target", "packages", "-r", manifest])
-        remember(work, manifest)
+    """Makes `work`/packages a link to the packages of the manifest. All clones and build folders share one installation."""
+    requirements = (work / manifest).read_bytes()
+    shared = user_cache() / "python" / hashlib.sha256(f"{sys.executable} {sys.version}".encode() + requirements).hexdigest()[:16]
+    shared.mkdir(parents=True, exist_ok=True)
+    with (shared / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        (shared / manifest).write_bytes(requirements)
+        if is_new(shared, manifest):
+            if not importlib.util.find_spec("pip"):
+                raise Missing("Python has no pip")
+            shutil.rmtree(shared / "packages", ignore_errors=True)
+            # Most modules are never imported, so Python compiles each one at its first use.
+            fetch(shared, [sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check", "--root-user-action=ignore",
+                           "--no-compile", "--only-binary=:all:", "--target", "packages", "-r", manifest])
+            remember(shared, manifest)
+        link = work / "packages"
+        if link.resolve() != (shared / "packages").resolve():
+            shutil.rmtree(link, ignore_errors=True)  # This removes only a real folder.
+            link.unlink(missing_ok=True)
+            link.symlink_to(shared / "packages")
     return [sys.executable, "test.py"], {"PYTHONPATH": str(work / "packages")}
 
 

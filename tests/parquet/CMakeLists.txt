@@ -1,6 +1,6 @@
 # parquet.reading, .writing, .unusual_files   The shell reads and writes Parquet files, with pyarrow as the oracle.
 # parquet.fuzzing                             The reader gets mutated files; `fuzzing.py BUILD --cases N` runs longer.
-# The tests install pyarrow into the build folder, and are skipped if they cannot.
+# The tests install pyarrow, and are skipped if they cannot.
 add_executable(parquet_fuzz fuzz/main.cpp)
 target_link_libraries(parquet_fuzz PRIVATE phantomdb_sql phantomdb_strict)
 

@@ -39,12 +39,11 @@ def check_self_contained(site: pathlib.Path) -> None:
 
 
 def install_packages(build: pathlib.Path) -> pathlib.Path:
-    """Installs requirements.txt into the build folder once, and returns the packages' folder. Raises `toolchains.Missing`."""
+    """Installs requirements.txt once, and returns the packages' folder. Raises `toolchains.Missing`."""
     if sys.version_info < (3, 11) or not pathlib.Path(sysconfig.get_path("include"), "Python.h").exists():
         raise toolchains.Missing("the tests need Python 3.11 or later with its header files (python3-dev)")
     cache = build / "python"
     cache.mkdir(exist_ok=True)
-    os.environ["PIP_COMPILE"] = "0"  # Most modules are never imported.
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     with (cache / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # tests/promises/check_python can run at the same time.

@@ -59,11 +59,21 @@ def configure(preset: str, is_long: bool) -> pathlib.Path:
     return PROJECT / "build" / preset
 
 
+def search_path() -> str:
+    """Returns a PATH that finds Python and PostgreSQL's clients without their wrappers.
+
+    Tests start psql for most statements, and Debian's wrapper takes six times as long as psql itself.
+    """
+    clients = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin/psql"))[-1:]
+    folders = [str(program.parent) for program in (*clients, pathlib.Path(sys.executable))]
+    return os.pathsep.join([*(folder for folder in folders if folder not in os.get_exec_path()), *os.get_exec_path()])
+
+
 def build_and_test(build: pathlib.Path, tests: list[selection.Test]) -> None:
     """Builds the servers first. The other targets are built while the tests that need only the servers run."""
     first, later = selection.targets_of(tests)
     jobs = subprocess.check_output([PROJECT / "tools" / "build_jobs"], text=True).strip()
-    environment = os.environ | {"CMAKE_BUILD_PARALLEL_LEVEL": jobs, "PHANTOMDB_TARGETS": " ".join(later)}
+    environment = os.environ | {"CMAKE_BUILD_PARALLEL_LEVEL": jobs, "PHANTOMDB_TARGETS": " ".join(later), "PATH": search_path()}
     if first:
         say(f"building {', '.join(first)}, with {jobs} jobs")
         if subprocess.run(["cmake", "--build", build, "--target", *first], env=environment, check=False).returncode != 0:

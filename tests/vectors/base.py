@@ -1,4 +1,4 @@
-"""Importing this installs requirements.txt into the build folder, and points servers at its runtimes. It ends with 77 if it cannot."""
+"""Importing this installs requirements.txt, and points servers at its runtimes. It ends with 77 if it cannot."""
 
 import contextlib
 import fcntl

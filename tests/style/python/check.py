@@ -2,7 +2,7 @@
 
 The SDKs have their own checks. Ends with 77 where the two cannot be installed.
 
-check.py BUILD_FOLDER      installs both into BUILD_FOLDER/style, where they stay for the next run
+check.py BUILD_FOLDER
 """
 
 from __future__ import annotations
