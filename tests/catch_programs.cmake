@@ -64,7 +64,8 @@ function(add_catch_suite name tier folder file tags)
     if(NOT PHANTOMDB_LONG_TESTS)
         string(APPEND tags "~[long]")
     endif()
-    add_suite(${name} ${tier} ${ARGN} NEEDS ${needs} COMMAND $<TARGET_FILE:test_${folder}> --filenames-as-tags "[#${file}]${tags}")
+    add_suite(${name} ${tier} ${ARGN} NEEDS ${needs}
+              COMMAND $<TARGET_FILE:test_${folder}> --min-duration 1 --filenames-as-tags "[#${file}]${tags}")
 endfunction()
 
 file(GLOB folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" *)

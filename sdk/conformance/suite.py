@@ -112,6 +112,7 @@ class Suite:
                     f"the first program, from {source}",
                     partial(self.first_program, stage, source),
                 )
+        if stage.name == "server" and not self.options.short:
             self.check(language.name, stage.name, "damaged rules are found out", partial(self.planted_faults, stage))
 
     def runner(self, sdk: str) -> Runner:
@@ -242,6 +243,7 @@ def main() -> int:
     parser.add_argument("--only", default="", metavar="REGEX", help="the checks whose line matches")
     # The wrong programs are all found within these few.
     parser.add_argument("--seeds", type=int, default=5, help="for each correct program under faults")
+    parser.add_argument("--short", action="store_true", help="do not rebuild the SDK with damaged rules")
     parser.add_argument("--postgres", action="store_true", help="the samples on a private PostgreSQL, too")
     options = parser.parse_args()
     if unknown := set(options.languages) - LANGUAGES.keys():

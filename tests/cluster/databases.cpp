@@ -5,6 +5,7 @@
 #include "raft/find_mistake.hpp"
 #include "support/catch.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 #include <vector>
 
@@ -12,10 +13,11 @@ using namespace phantomdb;
 
 TEST_CASE("databases: nothing is violated, and commits succeed again, whatever happens") {
     char const* const wanted = std::getenv("PHANTOMDB_RAFT_SEEDS");  // more of them
-    std::uint64_t const seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 300;
+    std::uint64_t const seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : test::sized(60U, 300U);
     test::sight_counts seen;
     std::uint64_t commits = 0, reads = 0;
-    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    auto const lacks_sights = [&] { return std::ranges::count(seen.times, 0U) > 0; };
+    for (std::uint64_t seed = 1; seed <= seeds || (seed <= 300 && lacks_sights()); ++seed) {
         test::database_simulation one(seed);
         auto const violation = one.run();
         INFO("seed " << seed << ": " << violation.value_or(""));
@@ -34,7 +36,7 @@ TEST_CASE("databases: nothing is violated, and commits succeed again, whatever h
 
 TEST_CASE("databases: transactions that spill and commit in stages are atomic under every fault") {
     char const* const wanted = std::getenv("PHANTOMDB_RAFT_SEEDS");
-    std::uint64_t const seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : 60;
+    std::uint64_t const seeds = wanted != nullptr ? std::strtoull(wanted, nullptr, 10) : test::sized(15U, 60U);
     std::uint64_t staged = 0;
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         INFO("seed " << seed);
@@ -46,7 +48,7 @@ TEST_CASE("databases: transactions that spill and commit in stages are atomic un
 }
 
 TEST_CASE("databases: a seed gives the same run") {
-    for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    for (std::uint64_t seed = 1; seed <= test::sized(3U, 10U); ++seed) {
         test::database_simulation first(seed), again(seed), other(seed + 1);
         CHECK(first.run() == again.run());
         CHECK(first.trace() == again.trace());
@@ -55,7 +57,7 @@ TEST_CASE("databases: a seed gives the same run") {
     }
 }
 
-TEST_CASE("databases: each blunder is found within 500 seeds, and nothing where there is none") {
+TEST_CASE("databases: each blunder is found within 500 seeds, and nothing where there is none", "[long]") {
     auto const is_found = [](std::uint64_t seed, test::blunder made) {
         return test::finds_something([&] { return !test::database_simulation(seed, made).run(); });
     };

@@ -3,6 +3,7 @@
 
 #include "support/folder.hpp"
 #include "support/paths.hpp"
+#include "support/tiers.hpp"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -52,15 +53,6 @@ inline int free_port() {
     }
     throw std::runtime_error("no free port");
 }
-
-/// Multiplies a time limit by PHANTOMDB_TIME_FACTOR, which slow machines and sanitizers need.
-inline std::chrono::milliseconds scaled(std::chrono::milliseconds limit) {
-    char const* const factor = std::getenv("PHANTOMDB_TIME_FACTOR");
-    return factor != nullptr ? limit * std::stoi(factor) : limit;
-}
-
-/// Returns whether the tests run in their long forms.
-inline bool is_long_run() { return std::getenv("PHANTOMDB_LONG_TESTS") != nullptr; }
 
 /// Polls `condition` until it holds. Returns false after `limit`, which only a test that fails should reach.
 template <class Condition>

@@ -28,12 +28,12 @@ TEST_CASE("any allocation fails, once or for ever: no crash, and nothing acknowl
     report all;
     torture_options options;
     options.stride = 1499;
-    for (workload const& work : workloads(1)) {
+    for (workload const& work : tested_workloads()) {
         for (subject const& what : subjects_for(work.name)) all += fail_allocations(what, work, options);
     }
     for (failure const& f : all.failures)
         UNSCOPED_INFO(f.torture << " of " << f.subject << ", " << f.workload << ", --only " << f.place << ": "
                                 << f.what);
     CHECK(all.failures.empty());
-    CHECK(all.images >= 1000);
+    CHECK(all.images >= test::sized(334U, 1000U));
 }

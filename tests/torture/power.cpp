@@ -46,45 +46,45 @@ TEST_CASE("the power is cut everywhere, in recovery too: whole acknowledged comm
     options.stride = 151;
     options.subsets = 20;
     options.recovery_every = 24;
-    for (workload const& work : workloads(1)) {
+    for (workload const& work : tested_workloads()) {
         for (subject const& what : subjects_for(work.name)) all += cut_power(what, work, options);
     }
     expect_clean(all);
-    CHECK(all.images >= 5000);
-    CHECK(all.recoveries >= 1000);
+    CHECK(all.images >= test::sized(1667U, 5000U));
+    CHECK(all.recoveries >= test::sized(334U, 1000U));
 }
 
 TEST_CASE("any call fails, once or for ever: clean errors, and nothing acknowledged is lost") {
     report all;
     torture_options options;
     options.stride = 257;
-    for (workload const& work : workloads(1)) {
+    for (workload const& work : tested_workloads()) {
         for (subject const& what : subjects_for(work.name)) all += fail_calls(what, work, options);
     }
     expect_clean(all);
-    CHECK(all.images >= 1000);
+    CHECK(all.images >= test::sized(334U, 1000U));
 }
 
 TEST_CASE("a full disk refuses, and takes writes again when it has room") {
     report all;
     torture_options options;
     options.stride = 37;
-    for (workload const& work : workloads(1)) {
+    for (workload const& work : tested_workloads()) {
         for (subject const& what : subjects_for(work.name)) all += fill_disk(what, work, options);
     }
     expect_clean(all);
-    CHECK(all.images >= 500);
+    CHECK(all.images >= test::sized(167U, 500U));
 }
 
 TEST_CASE("a flipped bit is noticed or harmless") {
     report all;
     torture_options options;
     options.flips = 25;
-    for (workload const& work : workloads(1)) {
+    for (workload const& work : tested_workloads()) {
         for (subject const& what : subjects_for(work.name)) all += flip_bits(what, work, options);
     }
     expect_clean(all);
-    CHECK(all.detected >= 1000);
+    CHECK(all.detected >= test::sized(334U, 1000U));
 }
 
 TEST_CASE("no write of an encrypted database has planted text, through power cuts and rotations") {

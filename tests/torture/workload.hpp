@@ -2,6 +2,7 @@
 #pragma once
 
 #include "database.hpp"
+#include "support/tiers.hpp"
 
 #include <phantomdb/sim/random.hpp>
 
@@ -82,6 +83,10 @@ private:
     static change put(std::string key, std::string value) {
         return {change::kind::put, std::move(key), std::move(value)};
     }
+    /// Draws the value after the key. As two arguments of `put`, their order would depend on the compiler.
+    change put_random(std::string key, std::size_t least, std::size_t most) {
+        return put(std::move(key), value(least, most));
+    }
     static change erase(std::string key) { return {change::kind::erase, std::move(key), {}}; }
 
     void add(step::kind what) { steps_.push_back({what, {}, {}}); }
@@ -98,9 +103,9 @@ private:
         } else if (kind_ == "single" || kind_ == "reopens") {
             commit({put(key(n), value(20, 200))});
         } else if (kind_ == "hot") {
-            commit({put(key(7), value(20, 60)), put(key(8 + random_.below(2)), value(20, 60))});
+            commit({put(key(7), value(20, 60)), put_random(key(8 + random_.below(2)), 20, 60)});
         } else if (kind_ == "random" || kind_ == "checkpoints") {
-            commit({put(key(random_.below(60)), value(0, 300)), put(key(random_.below(60)), value(0, 30))});
+            commit({put_random(key(random_.below(60)), 0, 300), put_random(key(random_.below(60)), 0, 30)});
         } else if (kind_ == "deletes") {
             changes gone;
             for (int k = 0; k < 6; ++k) gone.push_back(erase(key(random_.below(70))));
@@ -111,11 +116,11 @@ private:
             // Beyond what a page, a fill-ahead and a segment hold.
             constexpr std::size_t sizes[]{1100, 4000, 5000, 9000, 17'000, 40'000};
             std::size_t const size = sizes[random_.below(6)];
-            commit({put(key(random_.below(6)), value(size, size + 600)), put(key(100 + n), value(5, 20))});
+            commit({put_random(key(random_.below(6)), size, size + 600), put(key(100 + n), value(5, 20))});
         } else if (kind_ == "spans") {
             std::uint64_t const from = random_.below(60);
             commit({{change::kind::erase_span, key(from), random_.chance(1, 8) ? "" : key(from + random_.below(12))},
-                    put(key(random_.below(60)), value(5, 50))});
+                    put_random(key(random_.below(60)), 5, 50)});
         } else if (kind_ == "edges") {
             // Records that end close to the ends of sectors, of what is filled ahead and of segments.
             constexpr std::size_t edges[]{512, 1024, 4096, 8192, 2048};
@@ -140,7 +145,7 @@ private:
             for (std::uint64_t r = 0; r < 3; ++r) commit({put(key(n * 3 + r), value(1, 20))}, {r == 2, false});
         } else {  // heavy
             changes all = some();
-            for (int k = 0; k < 10; ++k) all.push_back(put(key(random_.below(400)), value(100, 900)));
+            for (int k = 0; k < 10; ++k) all.push_back(put_random(key(random_.below(400)), 100, 900));
             commit(std::move(all));
         }
     }
@@ -171,6 +176,16 @@ inline std::vector<workload> workloads(std::uint64_t seed) {
         }
     }
     return all;
+}
+
+/// Returns the workloads of the tests. Their short form has every kind, in one of its three variants.
+inline std::vector<workload> tested_workloads() {
+    std::vector<workload> all = workloads(1), chosen;
+    if (test::is_long_run()) return all;
+    std::size_t const variants = workload_builder::variants().size();
+    for (std::size_t kind = 0; kind < all.size() / variants; ++kind)
+        chosen.push_back(std::move(all[kind * variants + (kind + 1) % variants]));
+    return chosen;
 }
 
 }  // namespace phantomdb::torture
