@@ -30,6 +30,14 @@ set(precompiled_rows
 set(standard_headers_of_tests algorithm charconv condition_variable deque filesystem fstream future iostream list map random ranges regex
                               set shared_mutex span sstream thread unordered_map unordered_set variant)
 
+# The checks of ASan and UBSan more than double the optimizer's work, so it gets only the storage layers of the libraries.
+if(PHANTOMDB_SANITIZE MATCHES "address")
+    set(unoptimized ${engine_sources} ${sql_sources} ${testing_sources})
+    list(FILTER unoptimized EXCLUDE REGEX "/(storage|storage_columnar|mvcc|spill)\\.cpp$")
+    set_source_files_properties(${unoptimized} PROPERTIES PHANTOMDB_LEVEL O0)
+    list(TRANSFORM precompiled_rows REPLACE " O1 +phantomdb/" " O0 phantomdb/")
+endif()
+
 if(NOT PHANTOMDB_SANITIZE)  # Sanitizers need one compiler for all units.
     find_package(GCC QUIET)
 endif()
