@@ -1,18 +1,18 @@
 # Compiles the test files of a folder in a few large units. Most of a test's compile time goes into templates that its neighbours use, too.
 #
 # A unit first includes what its files include, then each file inside a namespace of its own, so that their names cannot collide.
-# A file that needs the global namespace or the preprocessor stays a unit by itself.
+# A file that needs the global namespace, or has a macro or a condition before an include, stays a unit by itself.
 
 set(files_of_joined_test 8)
-set(needs_own_unit "^(BOOST_|template <>|extern |namespace [a-z_:]+ {|#(if|define))")
+set(needs_own_unit "\n(BOOST_|template <>|extern |namespace [a-z_:]+ {|#(if|define).*\n#include)")
 
 # Sets `result` to the files to compile in the place of `sources`.
 function(join_tests folder sources result)
     set(units "")
     set(joinable "")
     foreach(source IN LISTS sources)
-        file(STRINGS "${source}" obstacle REGEX "${needs_own_unit}" LIMIT_COUNT 1)
-        if(obstacle)
+        file(READ "${source}" text)
+        if("\n${text}" MATCHES "${needs_own_unit}")
             list(APPEND units "${source}")
         else()
             list(APPEND joinable "${source}")

@@ -5,7 +5,8 @@
 
 #include <random>
 
-namespace phantomdb::cluster {
+using namespace phantomdb;
+using namespace phantomdb::cluster;
 
 TEST_CASE("a Raft log reads evicted entries from its files, also after they were replaced") {
     sim::environment environment;
@@ -31,5 +32,3 @@ TEST_CASE("a Raft log reads evicted entries from its files, also after they were
     }
     CHECK(environment.machine().calls(sim::call_kind::read) > 500);
 }
-
-}  // namespace phantomdb::cluster

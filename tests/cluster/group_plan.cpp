@@ -13,7 +13,8 @@
 
 #include "support/catch.hpp"
 
-namespace phantomdb::cluster {
+using namespace phantomdb;
+using namespace phantomdb::cluster;
 
 namespace {
 
@@ -276,5 +277,3 @@ TEST_CASE("Raft groups keep replicas that nothing can replace, or that a user ha
     cluster.settle();
     CHECK(cluster.count_by_node(false).at(4) == 0);
 }
-
-}  // namespace phantomdb::cluster

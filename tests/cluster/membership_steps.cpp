@@ -9,7 +9,8 @@
 
 #include "support/catch.hpp"
 
-namespace phantomdb::cluster {
+using namespace phantomdb;
+using namespace phantomdb::cluster;
 
 namespace {
 
@@ -99,5 +100,3 @@ TEST_CASE("stores divide the node's memory mostly by size") {
     CHECK(share_of(whole, 1e-6).store.write_buffer_bytes == 1 << 20);
     CHECK(share_of(whole, 1).checkpoint_log_bytes == whole.checkpoint_log_bytes);
 }
-
-}  // namespace phantomdb::cluster

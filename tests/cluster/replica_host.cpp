@@ -10,7 +10,8 @@
 #include "support/catch.hpp"
 #include "support/process.hpp"
 
-namespace phantomdb::cluster {
+using namespace phantomdb;
+using namespace phantomdb::cluster;
 
 namespace {
 
@@ -192,5 +193,3 @@ TEST_CASE("a stopping node hands over its groups, and gets them back after its r
     for (group_id group = 1; group <= 3; ++group) REQUIRE(nodes.comes_to_meet(group, record));
     CHECK(gets_hosted_row(nodes[4], 2, "row", "meanwhile"));
 }
-
-}  // namespace phantomdb::cluster

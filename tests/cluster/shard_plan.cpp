@@ -15,7 +15,8 @@
 
 #include "support/catch.hpp"
 
-namespace phantomdb::cluster {
+using namespace phantomdb;
+using namespace phantomdb::cluster;
 
 namespace {
 
@@ -318,5 +319,3 @@ TEST_CASE("the rows of a region go to its group") {
     model.settle();
     CHECK(!model.map().groups_in({}, {}).contains(3));
 }
-
-}  // namespace phantomdb::cluster

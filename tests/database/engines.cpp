@@ -4,9 +4,8 @@
 #include "support/folder.hpp"
 
 #include <phantomdb/codec/engine.hpp>
-#include <phantomdb/database/database.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
-#include <phantomdb/query/dsl_functions.hpp>
+#include <phantomdb/phantomdb.hpp>
 
 namespace pdb = phantomdb;
 using namespace pdb::literals;

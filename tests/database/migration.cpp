@@ -1,9 +1,8 @@
 #include "support/catch.hpp"
 
-#include <phantomdb/database/database.hpp>
 #include <phantomdb/database/migration.hpp>
 #include <phantomdb/instance/directory_engine.hpp>
-#include <phantomdb/query/dsl_functions.hpp>
+#include <phantomdb/phantomdb.hpp>
 
 #include <map>
 #include <string>

@@ -1,7 +1,7 @@
 #include "support/catch.hpp"
 
 #include <phantomdb/database/rows.hpp>
-#include <phantomdb/query/dsl_functions.hpp>
+#include <phantomdb/phantomdb.hpp>
 
 #include <string>
 #include <tuple>

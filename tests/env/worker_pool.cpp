@@ -8,7 +8,8 @@
 #include <stdexcept>
 #include <vector>
 
-namespace phantomdb::env {
+using namespace phantomdb;
+using namespace phantomdb::env;
 
 TEST_CASE("a team takes only idle workers, and gives them back") {
     worker_pool pool;
@@ -36,5 +37,3 @@ TEST_CASE("each parallel task runs once, and an exception reaches the caller") {
         CHECK_THROWS_AS(for_each_in_parallel(quota, 1000, fail_once), std::range_error);
     }
 }
-
-}  // namespace phantomdb::env

@@ -7,7 +7,8 @@
 #include <map>
 #include <random>
 
-namespace phantomdb::mvcc {
+using namespace phantomdb;
+using namespace phantomdb::mvcc;
 
 namespace {
 
@@ -252,5 +253,3 @@ TEST_CASE("bulk locks answer as entries of the lock table do") {
     for (lock_owner& owner : large) spilling.release_all(owner);
     CHECK(spilling.locked_keys() == 0);
 }
-
-}  // namespace phantomdb::mvcc

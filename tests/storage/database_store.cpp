@@ -11,7 +11,8 @@
 #include <string>
 #include <utility>
 
-namespace phantomdb::storage {
+using namespace phantomdb;
+using namespace phantomdb::storage;
 
 TEST_CASE("database_store agrees with a map") { laws::agrees_with_a_map<database_store>(1, 20'000); }
 
@@ -112,5 +113,3 @@ TEST_CASE("a write_tree goes back to a snapshot, and copies of its cursors are i
     copy.next();
     CHECK_FALSE(copy.valid());
 }
-
-}  // namespace phantomdb::storage

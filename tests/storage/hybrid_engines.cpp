@@ -10,7 +10,9 @@
 #include <optional>
 #include <string>
 
-namespace phantomdb::storage {
+using namespace phantomdb;
+using namespace phantomdb::storage;
+
 namespace {
 
 using store_type = engines_of<sim::environment>;
@@ -173,5 +175,3 @@ TEST_CASE("a damaged note of what engines have had is refused") {
         CHECK(is_refused(damaged));
     }
 }
-
-}  // namespace phantomdb::storage

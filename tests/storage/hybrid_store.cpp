@@ -5,7 +5,9 @@
 #include "storage/ordered_store_laws.hpp"
 #include "support/catch.hpp"
 
-namespace phantomdb::storage {
+using namespace phantomdb;
+using namespace phantomdb::storage;
+
 namespace {
 
 /// An engine that says it is in files, and is not.
@@ -230,5 +232,3 @@ TEST_CASE("a damaged engine record is refused") {
     REQUIRE_THROWS(decode_route(5, std::string("\x01\x01", 2)));
     REQUIRE_THROWS(decode_route(5, std::string("\x03\x03\xff", 3)));
 }
-
-}  // namespace phantomdb::storage

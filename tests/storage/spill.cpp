@@ -9,7 +9,8 @@
 #include <map>
 #include <random>
 
-namespace phantomdb::storage {
+using namespace phantomdb;
+using namespace phantomdb::storage;
 
 namespace {
 
@@ -144,5 +145,3 @@ TEST_CASE("spill: failures are reported, and leave no files") {
     CHECK(stage.environment.list("temp").empty());
     CHECK(stage.account->file_bytes == 0);
 }
-
-}  // namespace phantomdb::storage
