@@ -71,7 +71,7 @@ void await_earlier_writers(group_history const& history, storage::write_batch co
         if (is_placeable(key) || is_row_version(key)) written.front().keys.emplace_back(key);
     };
     auto const on_span = [&](std::string_view from, std::string_view to) {
-        written.push_back({{}, key_range(from, to)});
+        written.push_back({{}, std::pair(std::string(from), std::string(to))});
     };
     batch.for_each(on_key, on_key, on_span);
     mvcc::staging::for_each_staged_range(batch, on_span);
