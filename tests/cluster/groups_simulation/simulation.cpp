@@ -230,12 +230,23 @@ private:
     void on_step(node_process& process, recorded_transaction const& record, row_key key) {
         group_id const group = process.node().map()->group_of(key.bytes());
         plan_fault(&process, group, (record.commit_began != 0 ? 4 : 1) * world_.plan.delay_ms);
+        if (record.commit_began != 0) maybe_lose_answers(process.id());
         if (record.commit_began != 0) return plan_fault(&process, group, 4 * world_.plan.delay_ms);
         if (!world_.is_faulty || key.of == table::catalog || !record.effects.locked_versions.empty() ||
             !world_.random.chance(1, world_.plan.levels == level_mix::serializable ? 20 : 60))
             return;
         if (world_.plan.has_moves) overwrite_after_move(process, key);
         else overwrite_after_election(group, key);
+    }
+
+    /// The node's prepares arrive, but it gets no answer until the others have decided and expired their records.
+    void maybe_lose_answers(node_id node) {
+        if (!world_.is_faulty || !world_.plan.has_fast_timers || node != scenario::slow_node) return;
+        if (!world_.random.chance(1, 4)) return;
+        std::uint64_t const duration_ms = 3000 + world_.random.below(5000);
+        for (node_id peer = 1; peer <= world_.plan.nodes; ++peer) {
+            if (peer != node) world_.cut(peer, node, duration_ms);
+        }
     }
 
     // In these two, a transaction that has read the key waits while another one writes it in a new place.

@@ -39,11 +39,12 @@ struct scenario {
     unsigned slow_percent = 0;         ///< A client thinks for seconds after this many of its statements.
     std::uint64_t delay_ms = 0;        ///< A message usually takes up to this long.
     cluster::group_limits limits;
-    bool has_fast_timers = false;  ///< Half of the nodes expire records as if the others had been suspended for long.
+    bool has_fast_timers = false;  ///< The other nodes expire records as if `slow_node` had been suspended.
+    static constexpr node_id slow_node = 2;
 
     cluster::group_limits limits_of(node_id node) const {
         cluster::group_limits own = limits;
-        if (has_fast_timers && node % 2 == 1) own.silence = own.abandon_after = std::chrono::milliseconds(50);
+        if (has_fast_timers && node != slow_node) own.silence = own.abandon_after = std::chrono::milliseconds(50);
         return own;
     }
 };
