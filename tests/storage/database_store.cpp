@@ -13,6 +13,7 @@
 
 using namespace phantomdb;
 using namespace phantomdb::storage;
+using storage::engine;  // The typed API has this name too.
 
 TEST_CASE("database_store agrees with a map") { laws::agrees_with_a_map<database_store>(1, 20'000); }
 
