@@ -63,7 +63,9 @@
 #include <phantomdb/cluster/replica_members.ipp>
 #include <phantomdb/cluster/replica_upkeep.ipp>
 #include <phantomdb/cluster/root_role.ipp>
+#include <phantomdb/cluster/routes.ipp>
 #include <phantomdb/cluster/transport.ipp>
+#include <phantomdb/cluster/tunnel.ipp>
 #include <phantomdb/cluster/wire.ipp>
 #include <phantomdb/env/sockets.ipp>
 #include <phantomdb/exec/compiler/executable.ipp>

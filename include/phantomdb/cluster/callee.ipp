@@ -77,7 +77,7 @@ private:
                 ++frames;
                 std::visit([this](auto& value) { hear(value); }, *got);
                 if (ended_) return;
-                if (refused_) return write();  // and nothing more is read
+                if (refused_ || tunnel_target_) return write();  // and nothing more is read
             }
         } catch (error const& said) {
             return end(said.message + ": " + said.detail);
@@ -111,6 +111,21 @@ private:
         raft::wire::require(greeted_, "It did not send a handshake.");
         raft::wire::require(out_.size() < 4096, "It sends requests but does not read the responses.");
         append_frame(out_, pong{asked.number});
+        if (who_.use == lane::urgent && who_.newest_protocol >= first_protocol_with_tunnels)
+            append_frame(out_, shared_.routes.own_status());
+    }
+    void hear(link_status const&) { raft::wire::require(false, "It sent a response that matches no request."); }
+    void hear(tunnel_request const& request) {
+        raft::wire::require(greeted_ && who_.use == lane::auxiliary, "It requests a tunnel on the wrong connection.");
+        tunnel_target_ = shared_.routes.endpoint_of(request.to);
+        if (!tunnel_target_) return end("this node cannot relay to node " + std::to_string(number_of(request.to)));
+        append_frame(out_, request);
+    }
+    /// The confirmation has been written, and no read is pending.
+    void become_tunnel() {
+        ended_ = true;
+        shared_.tunnels.push_back(std::make_shared<tunnel>(std::move(wire_.socket())));
+        shared_.tunnels.back()->connect(*tunnel_target_);
     }
     void hear(raft::message& m) {
         check_names(is_forwarded(m) ? who_.from : m.from, m.to);
@@ -196,6 +211,7 @@ private:
             if (self->wire_.has_unsent()) return self->write_rest();
             self->writing_ = false;
             if (self->refused_) return self->hang_up();
+            if (self->tunnel_target_ && self->out_.empty()) return self->become_tunnel();
             self->write();
         });
     }
@@ -227,6 +243,7 @@ private:
     std::map<std::uint32_t, arriving> parts_;  // of entries of the next message, by their place in it
     std::uint64_t parts_bytes_ = 0;
     hello who_;
+    std::optional<tcp::endpoint> tunnel_target_;
     bool greeted_ = false, refused_ = false, writing_ = false, ended_ = false;
     steady::time_point last_sign_;
 };

@@ -60,9 +60,7 @@ public:
     /// Calls `address`, now; breaks what there is.
     void call(std::string address) {
         address_ = std::move(address);
-        drop_connection("it has moved");
-        failed_in_a_row_ = 0;
-        connect();
+        reconnect("it has moved");
     }
     bool is_pausing() const { return at_ == stage::pausing; }
     void end() {
@@ -76,10 +74,11 @@ public:
     void look_after(steady::time_point now) {
         if (at_ == stage::calling && now > deadline_) return fail("it does not answer in time");
         if (at_ != stage::open) return;
+        if (probe_ && probe_->has_answer_) return reconnect("the direct link works again");
+        if (probe_) probe_->look_after(now);
         if (now - last_sign_ > shared_.options.silence_limit) return fail("it was silent for too long");
         if (now - last_ping_ >= shared_.options.ping_interval && pings_unanswered_ < 8) {
-            last_ping_ = now, ++pings_unanswered_;
-            append_frame(out_, ping{static_cast<std::uint64_t>(now.time_since_epoch().count())});
+            append_ping(now);
             send_more();
         }
     }
@@ -141,14 +140,63 @@ private:
         };
     }
 
-    void connect() {
-        if (ended_) return;
+    void append_ping(steady::time_point now) {
+        last_ping_ = now, ++pings_unanswered_;
+        append_frame(out_, ping{static_cast<std::uint64_t>(now.time_since_epoch().count())});
+    }
+
+    void reconnect(std::string why) {
+        drop_connection(std::move(why));
+        failed_in_a_row_ = 0;
+        connect();
+    }
+
+    void begin_attempt() {
+        has_answer_ = false;
         at_ = stage::calling;
         deadline_ = steady::now() + shared_.options.connect_timeout;
-        {
-            std::lock_guard hold(shared_.mutex);
-            open_for_items_ = true;
+        std::lock_guard const hold(shared_.mutex);
+        open_for_items_ = true;
+    }
+
+    void connect_through(route_table::relay const& relay) {
+        begin_attempt();
+        relay_ = relay.node;
+        awaits_tunnel_ = true;
+        connect_to(tcp::resolver::results_type::create(relay.endpoint, "", ""));
+    }
+
+    /// Takes the relay's two answers. Returns false once no more is to be read from this wire.
+    bool hear_relay(frame const& got) {
+        if (auto const* reply = std::get_if<hello_reply>(&got); reply && reply->why == refusal::none) return true;
+        if (!std::holds_alternative<tunnel_request>(got)) return fail("the relay refuses this node"), false;
+        ++attempt_;  // The handler of the last write may not have run yet.
+        awaits_tunnel_ = writing_ = false;
+        deadline_ = steady::now() + shared_.options.connect_timeout;
+        wire_ = std::make_shared<wire>(std::move(wire_->socket()), shared_.tls, shared_.encrypts());
+        shake_hands();
+        return false;
+    }
+
+    /// Publishes the route of a lane that has just opened. A relayed lane begins to test the direct link.
+    void note_route() {
+        bool const is_direct = relay_ == raft::nobody, has_tunnels = protocol_ >= first_protocol_with_tunnels;
+        if (use_ == lane::urgent) {
+            error_code failed;
+            tcp::endpoint const endpoint = wire_->socket().remote_endpoint(failed);
+            shared_.routes.add(node_, is_direct ? std::optional(endpoint) : std::nullopt);
+            if (has_tunnels) append_ping(steady::now());  // The answer has the peer's clock and routes.
         }
+        if (is_direct) return;
+        // An older peer knows no auxiliary lane. It takes the probe for this lane, and closes the relayed connection.
+        probe_ = std::make_shared<caller>(shared_, node_, has_tunnels ? lane::auxiliary : use_);
+        probe_->is_probe_ = true;
+        probe_->call(address_);
+    }
+
+    void connect() {
+        if (ended_) return;
+        begin_attempt();
         auto const target = env::parse_address(address_);
         PHANTOMDB_ASSERT(target);  // judged when it was given
         error_code not_a_number;
@@ -205,15 +253,18 @@ private:
     }
 
     void greet() {
-        if (node_ != raft::nobody && !wire_->is(node_, shared_.options.cluster))
+        node_id const peer = awaits_tunnel_ ? relay_ : node_;
+        if (peer != raft::nobody && !wire_->is(peer, shared_.options.cluster))
             return fail("its certificate is another node's");
         wire_->in.allow(shared_.options.limits);
         out_.clear();
         bool const joins = shared_.options.joins || (shared_.handlers.founds && shared_.handlers.founds());
-        append_frame(out_, hello{shared_.options.cluster, shared_.options.node, node_, use_, shared_.process,
-                                 shared_.options.advertise, shared_.oldest_protocol, protocol_version,
-                                 shared_.options.clients, shared_.options.data, joins,
-                                 shared_.handlers.known_data ? shared_.handlers.known_data(node_) : 0});
+        append_frame(out_,
+                     hello{shared_.options.cluster, shared_.options.node, peer, awaits_tunnel_ ? lane::auxiliary : use_,
+                           shared_.process, shared_.options.advertise, shared_.oldest_protocol, protocol_version,
+                           shared_.options.clients, shared_.options.data, joins,
+                           shared_.handlers.known_data ? shared_.handlers.known_data(peer) : 0});
+        if (awaits_tunnel_) append_frame(out_, tunnel_request{node_});
         write();
         read();
     }
@@ -240,7 +291,10 @@ private:
 
     /// False where the connection is gone for it.
     bool hear(frame const& got) {
+        if (awaits_tunnel_) return hear_relay(got);
         if (auto const* reply = std::get_if<hello_reply>(&got); reply && at_ == stage::calling) {
+            has_answer_ = !is_probe_ || reply->why == refusal::none;
+            if (is_probe_ && has_answer_) return end(), false;
             if (asked_ && reply->why == refusal::same_node) return hear_answer(*reply), false;
             if (reply->why != refusal::none || reply->protocol < shared_.oldest_protocol ||
                 reply->protocol > protocol_version) {
@@ -263,7 +317,10 @@ private:
                 ++numbers_.connections;
                 numbers_.connected = true;
             }
-            shared_.tell(transport_event::kind::connected, node_, name_of_lane(use_));
+            note_route();
+            shared_.tell(transport_event::kind::connected, node_,
+                         name_of_lane(use_) +
+                             (relay_ != raft::nobody ? ", through node " + std::to_string(number_of(relay_)) : ""));
             if (use_ == lane::urgent) shared_.on_agreed(node_, protocol_);
             send_more();
             return true;
@@ -274,6 +331,10 @@ private:
             auto const trip = std::chrono::duration_cast<std::chrono::microseconds>(steady::now() - sent);
             std::lock_guard hold(shared_.mutex);
             numbers_.round_trip = trip;
+            return true;
+        }
+        if (auto const* status = std::get_if<link_status>(&got); status && at_ == stage::open && use_ == lane::urgent) {
+            shared_.routes.update(node_, *status);
             return true;
         }
         fail("it sent an unexpected message");
@@ -360,12 +421,17 @@ private:
     }
 
     void tell_unreachable() {
-        if (!ended_ && use_ != lane::calls && shared_.handlers.unreachable) shared_.handlers.unreachable(node_);
+        if (!ended_ && !is_probe_ && use_ != lane::calls && shared_.handlers.unreachable)
+            shared_.handlers.unreachable(node_);
     }
 
     void drop_connection(std::string why, bool tell_attempts = false) {
         ++attempt_;
-        bool worth_telling = tell_attempts && failed_in_a_row_ == 0;
+        if (at_ == stage::open && use_ == lane::urgent) shared_.routes.remove(node_);
+        if (probe_) std::exchange(probe_, nullptr)->end();
+        relay_ = raft::nobody;
+        awaits_tunnel_ = false;
+        bool worth_telling = tell_attempts && failed_in_a_row_ == 0 && !is_probe_;
         {
             std::lock_guard hold(shared_.mutex);
             if (std::exchange(numbers_.connected, false)) worth_telling = true;
@@ -388,6 +454,7 @@ private:
     }
 
     void fail(std::string why) {
+        bool const may_use_relay = at_ == stage::calling && !has_answer_ && !is_probe_ && relay_ == raft::nobody;
         drop_connection(std::move(why), true);
         {
             std::lock_guard hold(shared_.mutex);
@@ -395,6 +462,8 @@ private:
         }
         tell_unreachable();
         if (ended_) return;
+        if (auto const relay = may_use_relay ? shared_.routes.find_relay(node_, shared_.random()) : std::nullopt)
+            return connect_through(*relay);
         auto pause = shared_.options.first_pause * (1 << std::min(failed_in_a_row_++, 10));
         pause = std::min<std::chrono::milliseconds>(pause, shared_.options.longest_pause);
         // Between half of it and all of it.
@@ -426,6 +495,11 @@ private:
     std::uint64_t attempt_ = 0;
     stage at_ = stage::pausing;
     bool writing_ = false, ended_ = false;
+    bool has_answer_ = false;        // The peer has answered this attempt's greeting, so the link works.
+    node_id relay_ = raft::nobody;   // The connection runs through this node.
+    bool awaits_tunnel_ = false;     // The relay itself is still at the other end.
+    std::shared_ptr<caller> probe_;  // While the lane is relayed, this caller tests the direct link.
+    bool is_probe_ = false;
     int failed_in_a_row_ = 0, pings_unanswered_ = 0;
     steady::time_point deadline_{}, last_sign_{}, last_ping_{};
     // Under the lock:

@@ -30,7 +30,8 @@ using raft::node_id;
 
 /// Which of the connections to a peer: `raft::is_urgent` messages must not wait behind large ones, nor entries and calls behind each
 /// other. `calls` is opened from protocol 3 on.
-enum class lane : std::uint8_t { urgent, bulk, calls };
+/// An `auxiliary` connection carries no messages. It becomes a tunnel or tests a link, from protocol 6 on.
+enum class lane : std::uint8_t { urgent, bulk, calls, auxiliary };
 
 /// The first frame of who opens a connection. To nobody: to find out who is at an address.
 struct hello {
@@ -89,6 +90,30 @@ struct pong {
     std::uint64_t number = 0;
 
     friend bool operator==(pong const&, pong const&) = default;
+};
+
+/// Follows each `pong` of the urgent lane, from protocol 6 on.
+struct link_status {
+    std::int64_t clock_us = 0;             ///< The sender's own wall clock, in microseconds since 1970.
+    std::vector<node_id> direct, relayed;  ///< The sender reaches these peers directly, and these through a tunnel.
+
+    friend bool operator==(link_status const&, link_status const&) = default;
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & clock_us & direct & relayed;
+    }
+};
+
+/// Asks the receiver to pass all further bytes of the connection on to a peer (tunnel.ipp). The receiver confirms by
+/// returning the frame.
+struct tunnel_request {
+    node_id to = raft::nobody;
+
+    friend bool operator==(tunnel_request const&, tunnel_request const&) = default;
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & to;
+    }
 };
 
 /// Some bytes of an image on their way to a node that is too far behind. With all of them it has what a `raft::message_kind::image`
@@ -161,8 +186,9 @@ using group_raft_message = group_frame<raft::message>;
 using group_image_piece = group_frame<image_piece>;
 using group_image_reply = group_frame<image_piece_reply>;
 
-using frame = std::variant<hello, hello_reply, ping, pong, raft::message, image_piece, image_piece_reply, entry_part,
-                           node_message, group_raft_message, group_image_piece, group_image_reply>;
+using frame =
+    std::variant<hello, hello_reply, ping, pong, raft::message, image_piece, image_piece_reply, entry_part,
+                 node_message, group_raft_message, group_image_piece, group_image_reply, link_status, tunnel_request>;
 
 /// In the order of `frame`'s alternatives. Numbers are for ever; new ones come at the end.
 enum class frame_kind : std::uint8_t {
@@ -177,16 +203,20 @@ enum class frame_kind : std::uint8_t {
     node_message,
     message_of_group,
     image_piece_of_group,
-    image_reply_of_group
+    image_reply_of_group,
+    link_status,
+    tunnel_request
 };
 
 inline constexpr unsigned frame_format = 1;
 inline constexpr std::size_t frame_head_bytes = 12;
-/// A release also raises the version if older nodes cannot read its catalog records, because DDL is refused while a
-/// node of an older protocol is connected. Version 4 has search indexes, staged commits and split rows.
-/// Version 5 has several Raft groups.
-inline constexpr std::uint32_t protocol_version = 5, first_protocol_with_groups = 5, oldest_protocol_version = 1;
-inline constexpr std::uint32_t first_protocol_with_calls = 3;
+/// Version 4 has search indexes, staged commits and split rows. Version 5 has several Raft groups. Version 6 has
+/// tunnels, snapshot barriers and the rebuilding of groups.
+inline constexpr std::uint32_t protocol_version = 6, first_protocol_with_groups = 5, oldest_protocol_version = 1;
+inline constexpr std::uint32_t first_protocol_with_calls = 3, first_protocol_with_tunnels = 6;
+/// DDL is refused while a node of an older protocol is connected. A release raises this version if older nodes cannot
+/// read its catalog records.
+inline constexpr std::uint32_t first_protocol_with_this_catalog = 5;
 
 /// The longest payloads that are written and read.
 struct frame_limits {
@@ -197,7 +227,8 @@ struct frame_limits {
     constexpr std::uint32_t of(frame_kind kind) const {
         if (kind == frame_kind::message || kind == frame_kind::message_of_group) return message_bytes;
         bool const is_piece = kind == frame_kind::image_piece || kind == frame_kind::entry_part ||
-                              kind == frame_kind::node_message || kind == frame_kind::image_piece_of_group;
+                              kind == frame_kind::node_message || kind == frame_kind::image_piece_of_group ||
+                              kind == frame_kind::link_status;
         return is_piece ? piece_bytes : small_bytes;
     }
 };
@@ -205,7 +236,7 @@ struct frame_limits {
 template <class Archive>
 void serialize(Archive& archive, hello& h, unsigned) {
     archive & h.cluster & h.from & h.to;
-    raft::wire::enumerator(archive, h.use, lane::calls);
+    raft::wire::enumerator(archive, h.use, lane::auxiliary);
     archive & h.process & h.address & h.oldest_protocol & h.newest_protocol & h.clients & h.data & h.joins &
         h.known_data;
 }

@@ -3,6 +3,9 @@
 
 #include <phantomdb/cluster/wire.ipp>
 
+#include <phantomdb/cluster/routes.ipp>
+#include <phantomdb/cluster/tunnel.ipp>
+
 #include <boost/asio/io_context.hpp>
 
 #include <atomic>
@@ -23,6 +26,8 @@ struct shared_part {
     std::mt19937_64 random;       // of the thread
     mutable std::mutex mutex;     // guards queues, statistics and the table of peers
     transport_statistics totals;  // without peers
+    route_table routes;
+    std::vector<std::shared_ptr<tunnel>> tunnels;  // Only the thread uses these.
     std::uint16_t port = 0;
     std::atomic<std::uint32_t> oldest_protocol{oldest_protocol_version};  ///< Peers must speak at least this version.
     std::function<void(node_id, std::uint32_t protocol)> on_agreed;       ///< the urgent lane to a peer is open
@@ -36,7 +41,9 @@ struct shared_part {
 constexpr std::string_view needs_groups =
     "this cluster has several Raft groups, which the older version of PhantomDB does not support; upgrade that node";
 
-std::string name_of_lane(lane use) { return use == lane::urgent ? "urgent" : use == lane::bulk ? "bulk" : "calls"; }
+std::string name_of_lane(lane use) {
+    return std::array{"urgent", "bulk", "calls", "auxiliary"}.at(static_cast<std::size_t>(use));
+}
 
 hello_reply refuse(refusal why, std::string text) { return {why, 0, std::move(text)}; }
 

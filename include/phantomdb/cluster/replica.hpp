@@ -41,6 +41,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -147,7 +148,8 @@ struct replica_status {
     std::uint64_t log_bytes = 0;
     bool takes_writes = false;
     std::vector<member_status> members;
-    group_picture picture;  ///< its ids include the incarnation
+    std::set<std::pair<node_id, node_id>> relayed_links;  ///< See `relayed_link`. These are the numbers of nodes.
+    group_picture picture;                                ///< its ids include the incarnation
 };
 
 /// Who leads, as this node knows.

@@ -218,7 +218,7 @@ void replica::send_call(node_id to, std::string bytes, raft::log_index needed) {
 }
 node_id replica::outdated_node() const {
     for (peer_statistics const& peer : root_role_of(*state_).network().statistics().peers) {
-        if (peer.urgent.connected && peer.protocol != 0 && peer.protocol < protocol_version)
+        if (peer.urgent.connected && peer.protocol != 0 && peer.protocol < first_protocol_with_this_catalog)
             return number_of(peer.node);
     }
     return raft::nobody;

@@ -238,6 +238,8 @@ replica_status root_role::status() const {
     if (!replica_->has_started()) return made;
     auto const& core = replica_->core();
     made.picture = steward_->picture(core, steward_time());
+    for (relayed_link const& link : connections.relayed_links)
+        made.relayed_links.emplace(number_of(link.from), number_of(link.to));
     for (member_picture const& member : made.picture.members) {
         node_id const node = member.node;
         member_status one;

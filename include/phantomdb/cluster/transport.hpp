@@ -9,6 +9,7 @@
 ///    call in step. Both sides send a sign of life when there is nothing else; one that hears nothing lets go.
 /// 4. Queues are bounded, and nothing is sent twice: Raft repeats what matters. What is dropped is counted, and `unreachable` tells
 ///    the host, so that a leader probes instead of streaming into nothing.
+/// 5. If the link to a peer fails, another peer relays the connections (tunnel.ipp).
 ///
 /// One thread of its own does all of it (Boost.Asio), except that who sends little on an idle lane writes it to the socket itself, without
 /// waiting. It is not part of phantomdb.hpp: its definitions are in `phantomdb::sql`.
@@ -109,9 +110,15 @@ struct peer_statistics {
     std::uint32_t protocol = 0;  ///< that was agreed on last; 0: never
 };
 
+/// Node `from` reaches node `to` only through a third node.
+struct relayed_link {
+    node_id from = raft::nobody, to = raft::nobody;
+};
+
 struct transport_statistics {
     std::vector<peer_statistics> peers;
-    std::size_t incoming = 0;  ///< connections now
+    std::vector<relayed_link> relayed_links;  ///< These include the links that peers have reported.
+    std::size_t incoming = 0;                 ///< connections now
     std::uint64_t received_frames = 0, received_bytes = 0;
     std::uint64_t refused_callers = 0;
 };

@@ -171,6 +171,7 @@ struct transport::state : shared_part {
             }
             for (auto& each : askers) each->end();
             for (auto& each : callees) each->end("this node stops");
+            for (auto const& each : tunnels) each->close();
             loop.stop();
         });
         thread.join();
@@ -282,7 +283,7 @@ struct transport::state : shared_part {
     }
     void admit(tcp::socket socket) {
         forget_ended();
-        if (callees.size() >= options.max_incoming) {
+        if (callees.size() + tunnels.size() >= options.max_incoming) {
             std::lock_guard hold(mutex);
             ++totals.refused_callers;
             return;  // which closes it
@@ -294,6 +295,7 @@ struct transport::state : shared_part {
     }
     void forget_ended() {
         std::erase_if(callees, [](auto const& each) { return each->ended(); });
+        std::erase_if(tunnels, [](auto const& each) { return each->is_closed(); });
         std::lock_guard hold(mutex);
         totals.incoming = callees.size();
     }
@@ -327,7 +329,7 @@ struct transport::state : shared_part {
                 return refuse(refusal::duplicate_node,
                               "another process is connected as node " + std::to_string(number_of(said.from)));
             }
-            if (other->who().use == said.use) other->end("it has reconnected");
+            if (other->who().use == said.use && said.use != lane::auxiliary) other->end("it has reconnected");
         }
         if (handlers.greeting) {
             if (std::string why = handlers.greeting(said); !why.empty()) return refuse(refusal::other_data, why);
@@ -377,6 +379,7 @@ struct transport::state : shared_part {
             }
             for (auto const& each : all) each->look_after(now);
             for (auto const& each : askers) each->look_after(now);
+            for (auto const& each : tunnels) each->close_if_silent_since(now - 2 * options.silence_limit);
         }
         forget_ended();
         sweep.expires_after(interval);
@@ -441,6 +444,7 @@ void transport::remove_peer(node_id node) {
 transport_statistics transport::statistics() const {
     std::lock_guard hold(state_->mutex);
     transport_statistics made = state_->totals;
+    made.relayed_links = state_->routes.relayed_links(state_->options.node);
     for (auto const& [node, known] : state_->peers) {
         made.peers.push_back({node, known.address, known.urgent->numbers(), known.bulk->numbers(),
                               known.calls ? known.calls->numbers() : lane_statistics{}, known.protocol});

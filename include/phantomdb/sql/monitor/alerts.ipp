@@ -29,6 +29,8 @@ public:
              groups_lacking_replicas()},
             {"PhantomDBCommitUndecided", "critical",
              "Its rows stay locked until all of its Raft groups have leaders; see phantom.groups.", undecided_commit()},
+            {"PhantomDBLinkDown", "warning",
+             "Repair the network between these nodes. Another node relays their traffic meanwhile.", relayed_link()},
             {"PhantomDBWritesRefused", "critical", "Free disk space, or see phantom.log for the disk's error.",
              now_.refuses_writes ? "Writes are refused." : ""},
             {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
@@ -110,6 +112,12 @@ private:
         if (seconds < 10) return {};
         return fmt::format("A commit has been undecided in Raft group {} for {} seconds.",
                            now_.raft_groups->longest_undecided_in, seconds);
+    }
+
+    std::string relayed_link() const {
+        if (!now_.group || now_.group->relayed_links.empty()) return {};
+        auto const [from, to] = *now_.group->relayed_links.begin();
+        return fmt::format("Node {} cannot reach node {} directly.", from, to);
     }
 
     std::string failing_task() const {

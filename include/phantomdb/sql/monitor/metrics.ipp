@@ -310,6 +310,10 @@ void add_cluster_metrics(metric_families& out, readings const& now) {
         if (auto const lag = now.lag_of(member))
             out.gauge("phantomdb_cluster_lag_entries", "Committed entries that a node lacks.", *lag, labels);
     }
+    for (auto const& [from, to] : now.group->relayed_links) {
+        out.gauge("phantomdb_cluster_relayed_link", "1 for each link between two nodes that a third node relays.", 1,
+                  {{"from", std::to_string(from)}, {"to", std::to_string(to)}});
+    }
 }
 
 void add_group_metrics(metric_families& out, group_readings const& now) {
