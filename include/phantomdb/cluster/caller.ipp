@@ -335,6 +335,8 @@ private:
         }
         if (auto const* status = std::get_if<link_status>(&got); status && at_ == stage::open && use_ == lane::urgent) {
             shared_.routes.update(node_, *status);
+            if (auto const& clock = shared_.options.clock)
+                clock->add_sample(number_of(node_), std::chrono::microseconds(status->clock_us), numbers_.round_trip);
             return true;
         }
         fail("it sent an unexpected message");

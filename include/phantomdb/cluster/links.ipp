@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/wire.ipp>
 
+#include <phantomdb/cluster/cluster_clock.hpp>
 #include <phantomdb/cluster/routes.ipp>
 #include <phantomdb/cluster/tunnel.ipp>
 

@@ -125,7 +125,8 @@ struct replica_options {
     /// Why this node cannot go on with what it has stored; empty: it can. Else that is put aside, and everything comes from the others.
     std::string begins_anew;
     std::chrono::milliseconds resolution_limit{5000};  ///< how long a commit waits for its fate once leadership is lost
-    std::shared_ptr<node_time> time;  ///< All replicas of a node share it. If it is null, the replica makes one.
+    std::shared_ptr<node_time> time;       ///< All replicas of a node share it. If it is null, the replica makes one.
+    std::shared_ptr<cluster_clock> clock;  ///< See `transport_options::clock`.
     std::function<void(replica_event const&)> on_event;
     std::function<void(transport_event const&)> on_transport_event;
 };
@@ -138,6 +139,7 @@ struct member_status {
     std::optional<raft::log_index> replicated;  ///< as the leader knows
     place where;
     bool is_draining = false, is_at_home = false;
+    std::chrono::microseconds clock_offset{0};  ///< The node's clock is so far ahead of the cluster's median.
 };
 
 struct replica_status {

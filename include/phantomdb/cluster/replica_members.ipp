@@ -3,6 +3,8 @@
 
 #include <phantomdb/cluster/root_role.hpp>
 
+#include <phantomdb/cluster/cluster_clock.hpp>
+
 #include <algorithm>
 #include <thread>
 
@@ -269,6 +271,11 @@ replica_status root_role::status() const {
             }
         }
         made.members.push_back(std::move(one));
+    }
+    if (auto const& time = options().clock) {
+        auto offsets = time->peer_offsets();
+        for (member_status& member : made.members)
+            member.clock_offset = member.is_self ? time->own_offset() : offsets[member.node];
     }
     return made;
 }

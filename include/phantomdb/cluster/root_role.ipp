@@ -72,6 +72,7 @@ void root_role::prepare(replica_log& log) {
     transport_options how = transport_options_of(said);
     how.peers.clear();  // `connect` adds them.
     how.data = self_.data;
+    how.clock = options().clock;
     how.joins = log.empty();
     network_ = std::make_unique<transport>(std::move(how), make_handlers());
     if (self_.has_groups) network_->require_groups();

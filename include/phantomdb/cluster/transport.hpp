@@ -32,6 +32,8 @@
 
 namespace phantomdb::cluster {
 
+class cluster_clock;
+
 /// Files (PEM) for TLS between nodes. They are read when the transport is made, and by `reload_tls`.
 struct tls_files {
     std::filesystem::path authority;    ///< certificates of those who sign nodes' certificates
@@ -51,6 +53,7 @@ struct transport_options {
     std::map<node_id, std::string> peers;  ///< addresses by node; this node itself may be among them
     std::optional<tls_files> tls;
     bool plaintext_beyond_loopback = false;  ///< without TLS: speak to other machines all the same
+    std::shared_ptr<cluster_clock> clock{};  ///< Unless it is null, it gets the times of the peers.
     frame_limits limits;
     std::size_t urgent_queue_bytes = 1u << 20,
                 bulk_queue_bytes = 64u << 20;         ///< a peer; one message counts as a quarter of it at most

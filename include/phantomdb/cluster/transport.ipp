@@ -214,6 +214,7 @@ struct transport::state : shared_part {
     }
     void remove(node_id node) {
         removed.insert(node);
+        if (options.clock) options.clock->remove(number_of(node));
         peer gone;
         {
             std::lock_guard hold(mutex);

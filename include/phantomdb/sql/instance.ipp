@@ -1,4 +1,5 @@
 #include <phantomdb/catalog/role_rights.hpp>
+#include <phantomdb/cluster/cluster_clock.hpp>
 #include <phantomdb/cluster/first_node.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/env/machine_memory.hpp>
@@ -99,6 +100,7 @@ mvcc::shard_options shard_options_of(mvcc::store_tuning const& tuning, mvcc::bac
         shared.monitored->note(event);
         if (next) next(event);
     };
+    made.wall_clock = [clock = shared.clock] { return clock->now().count(); };
     made.describe_key = [&shared](std::string_view key) { return shared.describe_key(key); };
     return made;
 }
@@ -141,6 +143,7 @@ instance::shared_state::shared_state(data_directory::engine& opened, std::string
       monitored(std::make_unique<monitor::records>(directory)),
       tickets(std::make_unique<access::login_tickets>()),
       reloads(std::make_unique<reload_listeners>()),
+      clock(std::make_shared<cluster::cluster_clock>()),
       replica(replica_of(directory, options)),
       closes{engine, engine.shard == nullptr},
       shard(open_shard(std::move(directory), options)),
@@ -233,6 +236,7 @@ std::unique_ptr<cluster::replica> instance::shared_state::replica_of(std::string
     if (!options.replica) return nullptr;
     refuse_archiving_node(directory);
     cluster::replica_options made = *options.replica;
+    made.clock = clock;
     made.directory = directory;
     if (made.cluster.tls) made.cluster.tls->policy = node_tls_policy(configuration);
     made.on_event = [this, next = made.on_event](cluster::replica_event const& event) {
@@ -268,6 +272,7 @@ std::unique_ptr<mvcc::local_shard>& instance::shared_state::open_shard(std::stri
         how.open_log = [this](storage::lsn_type applied) { return replica->open_log(applied); };
     }
     if (replica || options.starter) {
+        engine.clock = [time = clock] { return time->now().count() + unix_epoch_microseconds; };
         how.may_stage = [this] { return !replica || replica->outdated_node() == raft::nobody; };
         how.around_foreign = [this](auto const& changes, auto const& apply) {
             replicated->around_foreign(changes, apply);

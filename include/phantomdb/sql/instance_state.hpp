@@ -28,6 +28,10 @@ namespace phantomdb::exec {
 class reservation_ledger;
 }  // namespace phantomdb::exec
 
+namespace phantomdb::cluster {
+class cluster_clock;
+}  // namespace phantomdb::cluster
+
 namespace phantomdb::sql {
 
 class notification_hub;
@@ -105,7 +109,8 @@ struct instance::shared_state {
     std::unique_ptr<monitor::records> monitored;  ///< before the replica and the shard, which report to it
     std::unique_ptr<access::login_tickets> const tickets;
     std::unique_ptr<reload_listeners> const reloads;
-    late_pointer<cluster::replica> replica;  ///< null while the log is this machine's
+    std::shared_ptr<cluster::cluster_clock> const clock;  ///< On a single server, this is the system clock.
+    late_pointer<cluster::replica> replica;               ///< null while the log is this machine's
     /// Where opening fails half-way, the shard ends before the replica, which may have its log.
     struct closing {
         data_directory::engine& of;

@@ -79,8 +79,8 @@ public:
 
     /// Puts a `Wrapper` around the log while other threads use it. Its constructor takes the log over and must not throw.
     template <class Wrapper>
-    Wrapper& wrap() {
-        auto wrapper = std::make_unique<Wrapper>(std::move(owned_));
+    Wrapper& wrap(auto const&... arguments) {
+        auto wrapper = std::make_unique<Wrapper>(std::move(owned_), arguments...);
         Wrapper& result = *wrapper;
         owned_ = std::move(wrapper);
         held_.store(&result, std::memory_order_release);

@@ -148,8 +148,7 @@ manifest write_chunked_backup(mvcc::local_shard& shard, log_objects& log, bool i
     repository& home = log.home();
     auto const ids = backup_ids(home);
     manifest backup;
-    backup.id = std::max(static_cast<std::uint64_t>(log_archive::now().time_since_epoch().count()),
-                         ids.empty() ? 0 : ids.back() + 1);
+    backup.id = std::max(shard.wall_time(), ids.empty() ? 0 : ids.back() + 1);
     chunk_uploader uploader(
         home, backup, ids.empty() ? 0 : ids.back(),
         is_full || ids.empty() ? std::vector<std::string>() : read_manifest(home, ids.back()).chunks);
@@ -165,7 +164,7 @@ manifest write_chunked_backup(mvcc::local_shard& shard, log_objects& log, bool i
     }
     if (!home.owner()->is_cluster) origin = {{}, mark_backup_in_log(shard, backup.facts), 0, {}};
     backup.group_time = origin.time;
-    backup.finished_us = log_archive::now().time_since_epoch().count();
+    backup.finished_us = static_cast<std::int64_t>(shard.wall_time());
     await_archived_log(shard, log, origin, step);
 
     auto const is_overtaken = [&] {

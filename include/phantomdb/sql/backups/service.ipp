@@ -1,6 +1,7 @@
 /// @file Decides when backups and trial restores are due, and runs them.
 #pragma once
 
+#include <phantomdb/cluster/cluster_clock.hpp>
 #include <phantomdb/cluster/groups/single_store.hpp>
 #include <phantomdb/cluster/incarnation.hpp>
 #include <phantomdb/cluster/replica.hpp>
@@ -43,7 +44,7 @@ bool service::is_leader() const { return !shared_.replica || shared_.replica->ta
 bool service::is_due(char const* setting, std::int64_t last_us) const {
     std::chrono::seconds const interval(shared_.configuration.number(setting));
     return is_leader() && interval.count() != 0 &&
-           log_archive::now().time_since_epoch() >= std::chrono::microseconds(last_us) + interval;
+           shared_.clock->now() >= std::chrono::microseconds(last_us) + interval;
 }
 
 /// Returns false until the archiver has claimed the repository. A copy of the directory must never change it.
@@ -94,9 +95,10 @@ std::uint64_t service::back_up_in_turn(function_ref<void()> step) {
     manifest const backup = write_chunked_backup(*shared_.shard, log, needs_full_backup_, step);
     needs_full_backup_ = false;
     note_backup(backup);
-    apply_retention(
-        log, log_archive::now() - std::chrono::seconds(shared_.configuration.number("phantomdb.backup_retention")),
-        step);
+    apply_retention(log,
+                    log_archive::instant(shared_.clock->now()) -
+                        std::chrono::seconds(shared_.configuration.number("phantomdb.backup_retention")),
+                    step);
     return backup.uploaded_bytes;
 }
 
@@ -190,7 +192,7 @@ std::string service::run_trial(function_ref<void()> step) {
         throw error(errc::data_corrupted, "the database of a trial restore fails the integrity check")
             .with_detail(problem);
 
-    std::int64_t const now_us = log_archive::now().time_since_epoch().count();
+    std::int64_t const now_us = shared_.clock->now().count();
     using storage::detail::numbered;
     home.store().put_if_absent(numbered(numbered("trials/", static_cast<std::uint64_t>(now_us)) + '-', id), "passed\n");
     last_trial_us_ = now_us;

@@ -1,6 +1,7 @@
 /// @file Defines the rules of the alerts. Each returns its summary, which is empty while all is well.
 #pragma once
 
+#include <phantomdb/cluster/cluster_clock.hpp>
 #include <phantomdb/sql/monitor/group_readings.hpp>
 #include <phantomdb/sql/monitor/records.hpp>
 #include <phantomdb/table/postings/packer.hpp>
@@ -31,6 +32,8 @@ public:
              "Its rows stay locked until all of its Raft groups have leaders; see phantom.groups.", undecided_commit()},
             {"PhantomDBLinkDown", "warning",
              "Repair the network between these nodes. Another node relays their traffic meanwhile.", relayed_link()},
+            {"PhantomDBClockSkew", "warning", "Synchronize that node's clock. It uses the other nodes' time meanwhile.",
+             skewed_clock()},
             {"PhantomDBWritesRefused", "critical", "Free disk space, or see phantom.log for the disk's error.",
              now_.refuses_writes ? "Writes are refused." : ""},
             {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
@@ -118,6 +121,17 @@ private:
         if (!now_.group || now_.group->relayed_links.empty()) return {};
         auto const [from, to] = *now_.group->relayed_links.begin();
         return fmt::format("Node {} cannot reach node {} directly.", from, to);
+    }
+
+    std::string skewed_clock() const {
+        if (!now_.group) return {};
+        for (auto const& member : now_.group->members) {
+            auto const skew = std::chrono::abs(member.clock_offset);
+            if (!member.is_reachable || skew <= cluster::cluster_clock::tolerance) continue;
+            return fmt::format("The clock of node {} is {:.1f} seconds {}.", member.node, as_seconds(skew.count()),
+                               member.clock_offset.count() > 0 ? "ahead" : "behind");
+        }
+        return {};
     }
 
     std::string failing_task() const {

@@ -309,6 +309,10 @@ void add_cluster_metrics(metric_families& out, readings const& now) {
                   member.is_self || member.is_reachable, labels);
         if (auto const lag = now.lag_of(member))
             out.gauge("phantomdb_cluster_lag_entries", "Committed entries that a node lacks.", *lag, labels);
+        if (member.is_self)
+            out.gauge("phantomdb_cluster_clock_offset_seconds",
+                      "How far this node's clock is ahead of the median of all nodes.",
+                      as_seconds(member.clock_offset.count()));
     }
     for (auto const& [from, to] : now.group->relayed_links) {
         out.gauge("phantomdb_cluster_relayed_link", "1 for each link between two nodes that a third node relays.", 1,

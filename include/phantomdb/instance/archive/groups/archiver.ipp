@@ -54,6 +54,8 @@ public:
 
     void stop() { task_.stop(); }
 
+    std::shared_ptr<cluster::cluster_clock const> clock() const { return root_.options().clock; }
+
     archiver_status status() const {
         std::lock_guard const hold(mutex_);
         return status_;
@@ -106,7 +108,7 @@ private:
     static void log_time(cluster::group_replica& replica, group_time time) {
         std::uint64_t const epoch = replica.require_leader();
         if (cluster::stored_number(replica.shard().stored(), group_key(cluster::group_key_kind::time)) < time)
-            replica.commit_records(time_mark(now()), epoch);
+            replica.commit_records(time_mark(instant(std::chrono::microseconds(replica.shard().wall_time()))), epoch);
     }
 
     static void log_new_time(cluster::group_node& node, std::vector<group_id> const& groups) {
@@ -314,7 +316,7 @@ group_archiver::group_archiver(std::unique_ptr<state> parts) : state_(std::move(
 group_archiver::~group_archiver() { stop(); }
 
 std::shared_ptr<std::atomic<storage::lsn_type> const> group_archiver::attach(group_id group, mvcc::local_shard& store) {
-    store.log().wrap<marking_log>();
+    store.log().wrap<marking_log>(state_->clock());
     return state_->floor_of(group);
 }
 void group_archiver::start(cluster::group_node& node) { state_->start(node); }

@@ -1,6 +1,7 @@
 /// @file Defines `marking_log`, which writes the wall-clock time into each entry that a leader proposes.
 #pragma once
 
+#include <phantomdb/cluster/cluster_clock.hpp>
 #include <phantomdb/instance/archive/groups/format.hpp>
 #include <phantomdb/storage/any_log.hpp>
 
@@ -14,14 +15,15 @@ namespace phantomdb::log_archive {
 /// Wraps the log of a Raft group on a node that archives. Any thread may use it.
 class marking_log final : public storage::log_kind {
 public:
-    explicit marking_log(std::unique_ptr<storage::log_kind> log) noexcept : log_(std::move(log)) {}
+    marking_log(std::unique_ptr<storage::log_kind> log, std::shared_ptr<cluster::cluster_clock const> clock) noexcept
+        : log_(std::move(log)), clock_(std::move(clock)) {}
 
     /// The first and the last change tell what kind of batch it is, so the mark becomes the second. It goes before
     /// a notice, which may be a commit mark that nodes of earlier releases expect at the end.
     storage::lsn_type append(std::string_view payload, epoch_type epoch) override {
         std::string_view rest = payload;
         if (!rest.empty() && storage::object_of(batch_change::take(rest).key) == mvcc::notices_id) rest = payload;
-        storage::write_batch const mark = time_mark(now());
+        storage::write_batch const mark = time_mark(instant(clock_->now()));
         std::string marked;
         marked.reserve(payload.size() + mark.bytes().size());
         marked.append(payload.substr(0, payload.size() - rest.size())).append(mark.bytes()).append(rest);
@@ -48,6 +50,7 @@ public:
 
 private:
     std::unique_ptr<storage::log_kind> const log_;
+    std::shared_ptr<cluster::cluster_clock const> const clock_;
 };
 
 }  // namespace phantomdb::log_archive
