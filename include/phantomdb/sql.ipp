@@ -46,6 +46,7 @@
 #include <phantomdb/cluster/groups/shard_plan_load.ipp>
 #include <phantomdb/cluster/groups/single_store.ipp>
 #include <phantomdb/cluster/groups/snapshot.ipp>
+#include <phantomdb/cluster/groups/snapshot_barrier.ipp>
 #include <phantomdb/cluster/groups/snapshot_bindings.ipp>
 #include <phantomdb/cluster/groups/snapshot_feeds.ipp>
 #include <phantomdb/cluster/groups/snapshot_pieces.ipp>

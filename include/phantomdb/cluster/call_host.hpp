@@ -49,6 +49,7 @@ private:
     void wait(std::unique_lock<std::mutex>& hold, std::condition_variable& changed, std::function<bool()> const& done,
               std::chrono::milliseconds limit) override;
     void run(std::function<void()> task) override;
+    bool has_barriers(node_id node) const override;
 
     void deliver(node_id from, call_message message);
     void tick();

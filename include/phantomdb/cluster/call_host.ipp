@@ -1,6 +1,7 @@
 #pragma once
 
 #include <phantomdb/cluster/call_host.hpp>
+#include <phantomdb/cluster/groups/group_transport.hpp>
 #include <phantomdb/cluster/node_waits.hpp>
 #include <phantomdb/cluster/transaction_link.hpp>
 
@@ -83,6 +84,11 @@ void call_host::send(node_id to, call_message const& message) noexcept {
         else run([this, to, own = std::move(bytes)] { hear(to, own); });
     } catch (std::exception const&) {  // as if it were lost
     }
+}
+
+bool call_host::has_barriers(node_id node) const {
+    std::uint32_t const protocol = node_.groups().network().protocol_of(node);
+    return protocol == 0 || protocol >= first_protocol_with_barriers;
 }
 
 // ---- time ----

@@ -182,6 +182,8 @@ public:
                       std::function<bool()> const& done, std::chrono::milliseconds limit) = 0;
     /// Runs `task` later, and without waiting for other tasks to end: it may wait for a lock or a commit.
     virtual void run(std::function<void()> task) = 0;
+    /// Returns false if the node is known to run a release without cluster/groups/snapshot_barrier.hpp.
+    virtual bool has_barriers(raft::node_id) const { return true; }
 };
 
 }  // namespace phantomdb::cluster

@@ -213,7 +213,8 @@ inline constexpr std::size_t frame_head_bytes = 12;
 /// Version 4 has search indexes, staged commits and split rows. Version 5 has several Raft groups. Version 6 has
 /// tunnels, snapshot barriers and the rebuilding of groups.
 inline constexpr std::uint32_t protocol_version = 6, first_protocol_with_groups = 5, oldest_protocol_version = 1;
-inline constexpr std::uint32_t first_protocol_with_calls = 3, first_protocol_with_tunnels = 6;
+inline constexpr std::uint32_t first_protocol_with_calls = 3, first_protocol_with_tunnels = 6,
+                               first_protocol_with_barriers = 6;
 /// DDL is refused while a node of an older protocol is connected. A release raises this version if older nodes cannot
 /// read its catalog records.
 inline constexpr std::uint32_t first_protocol_with_this_catalog = 5;

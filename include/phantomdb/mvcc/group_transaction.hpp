@@ -53,8 +53,9 @@ public:
     virtual snapshot_type newest(transaction<Store> const& owner) = 0;
     virtual row_fate fate_since(transaction<Store> const& owner, snapshot_type const& seen, std::string_view key) = 0;
     virtual row_history::outcome follow_row(std::string& key, snapshot_type const& seen) = 0;
-    /// Makes the groups keep what SERIALIZABLE validates against, for as long as `snapshot` is open.
-    virtual void keep_commits(snapshot_type const& snapshot) = 0;
+    /// Makes `snapshot`, which is still unread, agree with the real-time order of commits. With `keeps_commits`, the
+    /// groups keep what SERIALIZABLE validates against for as long as it is open.
+    virtual void make_serializable(snapshot_type const& snapshot, bool keeps_commits) = 0;
     /// Returns a number for a row without a primary key. No other call in the cluster returns the same one.
     virtual std::uint64_t next_row_number() = 0;
 

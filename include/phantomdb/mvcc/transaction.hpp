@@ -440,10 +440,13 @@ private:
     void take_snapshot() {
         if (options_.level != isolation::serializable || options_.read_only) {
             snapshot_ = host_->newest();
+            if (options_.level == isolation::serializable && groups() != nullptr)
+                groups()->make_serializable(snapshot_, false);
             return;
         }
         reads_ = std::make_unique<read_set>();
-        if (group_transaction<Store>* const all = groups()) return all->keep_commits(snapshot_ = host_->newest());
+        if (group_transaction<Store>* const all = groups())
+            return all->make_serializable(snapshot_ = host_->newest(), true);
         if (choose_leader() != nullptr) link_->keep_commits();
         snapshot_ = link_ != nullptr ? host_->newest() : host_->begin_serializable(id_);
     }

@@ -152,6 +152,9 @@ enum class group_request_kind : std::uint8_t {
     saga_locks,   ///< nothing; the set of locked records
     saga_notice,  ///< the set of groups whose queues have new entries; nothing
     login,        ///< `login_request` of a client that is being forwarded; `ticket_reply`
+    hold,         ///< the longest time in milliseconds; `hold_reply`. Any node serves it (snapshot_barrier.hpp).
+    release,      ///< the ID of a hold; whether that was intact
+    epoch,        ///< nothing; the epoch of the leader, which has confirmed its leadership
 };
 
 struct group_request {
@@ -183,6 +186,16 @@ struct issued_time {
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
         archive & time & barrier;
+    }
+};
+
+struct hold_reply {
+    std::uint64_t id = 0;
+    std::map<group_id, std::uint64_t> epochs;  ///< The node leads these groups.
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & id & epochs;
     }
 };
 

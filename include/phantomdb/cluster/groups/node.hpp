@@ -5,6 +5,7 @@
 ///     two_phase_commits         commits in several groups, and recovers such commits
 ///     group_replica             serves one group: its reads from a `group_history`, and its locks and commits
 ///     oracle                    issues the times of snapshots, on the root group's leader
+///     snapshot_barrier          makes the times of SERIALIZABLE snapshots agree with real time
 ///     snapshot_reports          tells replicas which past states are still read
 ///     deadlock_detector         finds cycles of lock waits that pass through several groups
 ///     saga_groups               lets the workers of sagas read the queues in all groups
@@ -38,6 +39,7 @@ namespace phantomdb::cluster {
 class deadlock_detector;
 class estimate_cache;
 class saga_groups;
+class snapshot_barrier;
 class snapshot_reports;
 class time_source;
 class two_phase_commits;
@@ -87,7 +89,7 @@ public:
     /// Serves the bytes of a `group_request`. Unlike the others, it waits, so the host calls it on a task.
     std::string answer(std::string_view request, mvcc::interrupt const& cancel);
 
-    /// Serves a read of a few keys that needs no barrier, no outcome and no disk, which costs less than waking a task.
+    /// Serves a hold, or a read of a few keys that needs no wait and no disk, which costs less than waking a task.
     /// Returns nothing for other requests. If it throws, `answer` must serve the request too.
     std::optional<std::string> answer_at_once(std::string_view request);
 
@@ -150,6 +152,7 @@ public:
     snapshot_reports& reports() const { return *reports_; }
     estimate_cache& estimates() const { return *estimates_; }
     saga_groups& sagas() const { return *sagas_; }
+    snapshot_barrier& barrier() const { return *barrier_; }
     /// Returns the LSN of this node's last commit of a key, or of one with the same hash.
     std::atomic<storage::lsn_type>& last_commit_of(group_id group, std::string_view key);
     /// Returns a position that covers this node's commits and prepares in a group other than the root.
@@ -198,6 +201,7 @@ private:
     std::unique_ptr<deadlock_detector> const deadlocks_;
     std::unique_ptr<estimate_cache> const estimates_;
     std::unique_ptr<saga_groups> const sagas_;
+    std::unique_ptr<snapshot_barrier> const barrier_;
 };
 
 }  // namespace phantomdb::cluster

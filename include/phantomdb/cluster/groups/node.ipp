@@ -11,6 +11,7 @@
 #include <phantomdb/cluster/groups/row_watch.hpp>
 #include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
+#include <phantomdb/cluster/groups/snapshot_barrier.hpp>
 #include <phantomdb/cluster/groups/snapshot_reports.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
@@ -56,7 +57,8 @@ group_node::group_node(call_surroundings& around, raft::node_id self, std::uint6
       reports_(std::make_unique<snapshot_reports>(*this)),
       deadlocks_(std::make_unique<deadlock_detector>(*this)),
       estimates_(std::make_unique<estimate_cache>(*this)),
-      sagas_(std::make_unique<saga_groups>(*this)) {
+      sagas_(std::make_unique<saga_groups>(*this)),
+      barrier_(std::make_unique<snapshot_barrier>(*this)) {
     replicas_[root_group] = root_;
     add_handlers();
 }
@@ -231,6 +233,8 @@ std::optional<std::string> group_node::answer_at_once(std::string_view request) 
     constexpr std::size_t most_request_bytes = 512, most_keys = 4;
     if (request.size() > most_request_bytes) return std::nullopt;
     auto const asked = codec::unpack<group_request>(request);
+    if (asked.kind == group_request_kind::hold || asked.kind == group_request_kind::release)
+        return answer(request, mvcc::interrupt());
     auto const local = asked.kind == group_request_kind::read ? replica(asked.group) : nullptr;
     if (local == nullptr || !local->has_history()) return std::nullopt;
     auto const read = codec::unpack<read_request>(asked.body);

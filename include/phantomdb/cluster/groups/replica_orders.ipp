@@ -6,6 +6,7 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/cluster/groups/snapshot_barrier.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
 #include <phantomdb/codec/archive.hpp>
@@ -230,6 +231,7 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
             return {order_status::done, record->time, shard().stored().lsn()};
     }
     require_time(caller.epoch);
+    if (group_ != root_group) node_.barrier().await_holds();
     // A commit waits for its shards, because the root group shows a new map before the hand-over frees their locks.
     lock_result const locked =
         order.locks.claims.empty() ? take_locks(caller, order.locks, false) : lock(caller, order.locks);

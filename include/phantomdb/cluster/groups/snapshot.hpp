@@ -85,8 +85,11 @@ public:
 
     /// Returns whether it has a time, or has read a group without one.
     bool is_bound() const;
-    /// Makes the groups keep the commits that follow it.
-    void keep_commits() const { entry_.set_serializable(); }
+    /// Takes the time through the `snapshot_barrier`. With `keeps_commits`, the groups keep the commits that follow it.
+    void make_serializable(bool keeps_commits) const {
+        needs_barrier_ = true;
+        if (keeps_commits) entry_.set_serializable();
+    }
     /// Returns 0 while it has none.
     group_time time() const;
     /// Returns the map by which it reads. It gets the time if it needs one.
@@ -195,7 +198,7 @@ private:
 
     // These are set before the first read.
     mutable read_mode mode_ = read_mode::at_time;
-    mutable bool prefers_root_ = false, prefers_own_replica_ = false, keeps_plans_here_ = false;
+    mutable bool prefers_root_ = false, prefers_own_replica_ = false, keeps_plans_here_ = false, needs_barrier_ = false;
     mutable std::uint32_t table_ = 0;
     mutable std::map<group_id, std::uint64_t> trusted_;
     mutable std::uint64_t otherwise_trusted_ = 0;
@@ -207,6 +210,7 @@ private:
 
     mutable std::mutex mutex_;  // It is never held during a wait.
     mutable group_time time_ = 0;
+    mutable std::optional<std::set<group_id>> covered_groups_;  // Only a time from the barrier has these.
     mutable std::shared_ptr<group_map const> map_;
     mutable std::optional<group_id> only_group_;
     mutable bool lacks_definitions_ = false;

@@ -6,6 +6,7 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/saga_groups.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
+#include <phantomdb/cluster/groups/snapshot_barrier.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/mvcc/options.hpp>
@@ -102,7 +103,8 @@ bool group_snapshot::fix_time() const {
     for (int attempt = 1; time() == 0; ++attempt) {
         if (attempt > most_attempts) throw group_node::no_leader(root_group);
         entry_.await_time();
-        issued_time const issued = node_.times().issue_shared();
+        auto ordered = needs_barrier_ ? std::optional(node_.barrier().issue()) : std::nullopt;
+        issued_time const issued = ordered ? ordered->issued : node_.times().issue_shared();
         node_.await_root(issued.barrier);
         group_history const& history = node_.root().history();
         // A Raft snapshot may replace the states of the root replica at any moment.
@@ -125,6 +127,7 @@ bool group_snapshot::fix_time() const {
         if (time_ != 0) break;
         if (only_group_) throw mvcc::statement_restart();
         entry_.set_time(time_ = issued.time);
+        if (ordered) covered_groups_ = std::move(ordered->covered);
         map_ = std::move(metadata->map);
         lacks_definitions_ = lacks_definitions;
         bindings_[root_group] = std::move(root);

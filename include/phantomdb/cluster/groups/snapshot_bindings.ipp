@@ -163,6 +163,12 @@ std::optional<read_result> group_snapshot::ask_replicas(group_id group, read_req
 bool group_snapshot::accept(group_id group, read_request const& request, read_result const& result) const {
     refuse_outdated(group, result);
     std::lock_guard const hold(mutex_);
+    if (covered_groups_ && !covered_groups_->contains(group)) {
+        throw error(errc::serialization_failure, "could not serialize access, because Raft group " +
+                                                     std::to_string(group) +
+                                                     " had no reachable leader when the snapshot was taken")
+            .with_hint("Run the transaction again.");
+    }
     shared_binding& known = bindings_[group];
     if (known == nullptr) {
         known = std::make_shared<binding const>(binding{result.position, result.barrier, nullptr, {}});

@@ -49,7 +49,7 @@ public:
     snapshot_type newest(owner_type const& owner) override;
     mvcc::row_fate fate_since(owner_type const& owner, snapshot_type const& seen, std::string_view key) override;
     mvcc::row_history::outcome follow_row(std::string& key, snapshot_type const& seen) override;
-    void keep_commits(snapshot_type const& snapshot) override;
+    void make_serializable(snapshot_type const& snapshot, bool keeps_commits) override;
     std::uint64_t next_row_number() override;
     void leave_catalog_to_leader() override { leaves_catalog_ = true; }
     void stage(owner_type& owner, mvcc::own_writes const& writes) override;

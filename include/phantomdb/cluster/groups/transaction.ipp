@@ -566,8 +566,8 @@ mvcc::row_history::outcome distributed_transaction::follow_row(std::string& key,
     return row.outcome;
 }
 
-void distributed_transaction::keep_commits(snapshot_type const& snapshot) {
-    if (group_snapshot const* const rows = group_snapshot::of(snapshot)) rows->keep_commits();
+void distributed_transaction::make_serializable(snapshot_type const& snapshot, bool keeps_commits) {
+    if (group_snapshot const* const rows = group_snapshot::of(snapshot)) rows->make_serializable(keeps_commits);
 }
 
 std::uint64_t distributed_transaction::next_row_number() { return node_.times().next_row_number(); }

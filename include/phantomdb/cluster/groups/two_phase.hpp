@@ -44,7 +44,7 @@ public:
     /// Deletes the records that nobody will ask for, in the groups that this node leads. One thread calls it at a time.
     void forget_records(std::map<std::uint64_t, std::uint64_t> const& finished_below);
     /// Returns whether this node may have deleted a record of the commit. A late copy of its prepare must then fail.
-    /// Such a copy names an epoch, so only the leader that has deleted the record can get it.
+    /// After a change of leader, the stored expiry of `commit_id::expiry_key` refuses a copy that names no epoch.
     bool is_forgotten(commit_id id) const;
 
 private:
