@@ -26,7 +26,8 @@ std::string leader_duties::answer(std::string_view question, std::uint64_t epoch
 }
 
 std::string leader_duties::answer_to(exec::take_numbers const& question, std::uint64_t) {
-    if (shared_.replicated->groups().is_active()) shared_.sequences.reserve_by_rate();
+    if (shared_.replicated->groups().is_active())
+        return codec::pack(shared_.sequences.lease(question.of.sequence, question.most));
     return codec::pack(shared_.sequences.take(question.of.sequence, question.most));
 }
 

@@ -114,6 +114,7 @@ public:
         kept_ = &parts;
         groups().sagas().on_change([board = parts.saga_board] { board->wake(); });
         parts.catalog->share_with_other_nodes();
+        if (groups().is_active()) parts.sequences->inherit_leases();  // This node may lead already.
         {
             std::lock_guard const hold(unfollowed_);
             ready_.store(true, std::memory_order_release);
@@ -142,6 +143,7 @@ public:
         if (!ready_.load(std::memory_order_acquire)) return;
         kept_->numbers.catch_up();
         kept_->sequences->forget_all();
+        if (groups().is_active()) kept_->sequences->inherit_leases();
         heed_prepared_transactions(*kept_);
         kept_->saga_board->wake();
     }

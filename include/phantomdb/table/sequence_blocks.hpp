@@ -2,7 +2,7 @@
 ///
 /// With several Raft groups, an insert must not call the root group's leader for each value. A node takes values one
 /// at a time while it uses a sequence rarely, so they rise across nodes. It takes growing blocks while it uses the
-/// sequence often, which has the effect of PostgreSQL's CACHE.
+/// sequence often, which has the effect of PostgreSQL's CACHE. The blocks are leases (`sequence_states::lease`).
 #pragma once
 
 #include <phantomdb/mvcc/leader_link.hpp>
@@ -60,8 +60,7 @@ public:
 
 private:
     using moment = std::chrono::steady_clock::time_point;
-    /// After setval on another node, this node returns older values for at most this long.
-    static constexpr std::chrono::seconds lifetime{1};
+    static constexpr auto lifetime = sequence_states::lease_duration;
     static constexpr std::int64_t taken_singly = 32, largest_block = 65536;
 
     struct usage {

@@ -115,14 +115,14 @@ public:
     }
 
     /// The next numbers: one or more, up to `most` and to the sequence's bound.
-    number_block take(schema::sequence_descriptor const& sequence, std::int64_t most,
-                      sql_transaction* caller = nullptr) {
+    number_block take(schema::sequence_descriptor const& sequence, std::int64_t most, sql_transaction* caller = nullptr,
+                      bool is_lease = false) {
         auto found = of(sequence.id, &sequence);
         std::unique_lock hold(found->mutex);
         if (found->restarted_by != 0) [[unlikely]]
             await_restart(sequence, caller, found, hold);
         number_block block{after(sequence, found->state).last_value, sequence.increment, 1, 0};
-        if (most > 1) {
+        if (most > 1 && (!is_lease || begin_lease(*found, sequence))) {
             int128 const bound = block.step > 0 ? sequence.maximum : sequence.minimum;
             block.count =
                 static_cast<std::int64_t>(std::clamp<int128>((bound - block.first) / block.step + 1, 1, most));
@@ -140,9 +140,14 @@ public:
         block.turn = ++found->turn;
         return block;
     }
-    /// From now on, a busy sequence reserves about a second's worth of numbers. With several Raft groups, every node
-    /// receives each reservation, so their rate must not grow with the number of nodes.
-    void reserve_by_rate() { reserves_by_rate_ = true; }
+    /// A node uses a leased block for at most this long after it has sent its request.
+    static constexpr std::chrono::milliseconds lease_duration{1000};
+
+    /// Returns numbers for all sessions of another node (table/sequence_blocks.hpp). Setting or restarting the sequence
+    /// waits until that node has stopped using them. Throws as `take`.
+    number_block lease(schema::sequence_descriptor const& sequence, std::int64_t most);
+    /// A new leader must call this if its predecessor may have leased blocks.
+    void inherit_leases();
 
     /// Has the sequence give the rest of a block again, unless it was used or set since.
     void take_back(schema::object_id id, number_block const& rest);
@@ -159,6 +164,7 @@ public:
         std::vector<std::unique_lock<std::mutex>> held;
         for (auto const& [id, state] : states) counters.emplace_back(of(id, nullptr), state);
         for (auto const& entry : counters) held.emplace_back(entry.first->mutex);
+        for (auto const& entry : counters) await_leases(*entry.first);
         commit();
         for (auto const& [one, state] : counters) {
             if (!one->uncommitted) one->state = state, one->reserved = 0, ++one->turn;
@@ -183,7 +189,14 @@ private:
         std::uint64_t restarted_by = 0;   // The id of the transaction whose restart is not committed yet.
         std::int64_t ahead = 0;           // The last reservation by rate was so far ahead, at this time.
         std::chrono::steady_clock::time_point reserved_at;
+        std::chrono::steady_clock::time_point leased_until;
+        std::atomic<bool> is_replaced{false};  // A restart has replaced this counter, but a request may still reach it.
     };
+
+    // The caller of these two holds the counter's mutex.
+    /// Returns false if the sequence has too few values left, because the unused rest of a leased block is lost.
+    static bool begin_lease(counter& state, schema::sequence_descriptor const& sequence);
+    void await_leases(counter const& state) const;
 
     /// Returns how far the reservation for `block` reaches beyond it.
     static std::int64_t adapt_reservation(counter& state, schema::sequence_descriptor const& sequence,
@@ -213,7 +226,9 @@ private:
     void store(schema::object_id id, sequence_state state, std::uint64_t epoch);
 
     begin_transaction begin_;
+    // With several Raft groups, every node receives each reservation, so a busy sequence reserves a second's worth.
     std::atomic<bool> reserves_by_rate_{false};
+    std::atomic<std::chrono::steady_clock::time_point> inherited_leases_end_{std::chrono::steady_clock::time_point()};
     std::atomic<storage::lsn_type> stored_{0};
     std::mutex mutex_;
     std::map<schema::object_id, std::shared_ptr<counter>> counters_;

@@ -9,6 +9,34 @@
 
 namespace phantomdb::exec {
 
+namespace {
+
+/// The margin allows for clocks that run at slightly different rates.
+std::chrono::steady_clock::time_point end_of_new_lease() {
+    return std::chrono::steady_clock::now() + sequence_states::lease_duration * 21 / 20;
+}
+
+}  // namespace
+
+number_block sequence_states::lease(schema::sequence_descriptor const& sequence, std::int64_t most) {
+    reserves_by_rate_ = true;
+    return take(sequence, most, nullptr, true);
+}
+
+void sequence_states::inherit_leases() { inherited_leases_end_ = end_of_new_lease(); }
+
+bool sequence_states::begin_lease(counter& state, schema::sequence_descriptor const& sequence) {
+    constexpr std::int64_t least_values = 1'000'000;
+    int128 const bound = sequence.increment > 0 ? sequence.maximum : sequence.minimum;
+    if (state.is_replaced || (bound - state.state.last_value) / sequence.increment < least_values) return false;
+    state.leased_until = end_of_new_lease();
+    return true;
+}
+
+void sequence_states::await_leases(counter const& state) const {
+    if (!state.uncommitted) std::this_thread::sleep_until(std::max(state.leased_until, inherited_leases_end_.load()));
+}
+
 void sequence_states::create(schema::sequence_descriptor const& sequence) {
     auto made = std::make_shared<counter>();
     made->state = {sequence.start, false};
@@ -26,8 +54,14 @@ void sequence_states::restart(schema::sequence_descriptor const& sequence, std::
     restarted->epoch = begin_({.read_only = true}).epoch();
     restarted->before = of(sequence.id, &sequence);
     restarted->restarted_by = transaction.id();
-    std::lock_guard hold(mutex_);
-    counters_[sequence.id] = std::move(restarted);
+    std::shared_ptr<counter> const before = restarted->before;
+    {
+        std::lock_guard const hold(mutex_);
+        counters_[sequence.id] = std::move(restarted);
+    }
+    std::lock_guard const hold(before->mutex);
+    before->is_replaced = true;
+    await_leases(*before);
 }
 
 void sequence_states::begin_with(sql_transaction& transaction, schema::object_id id, sequence_state state) {
@@ -54,8 +88,9 @@ void sequence_states::forget(schema::object_id id) {
     std::lock_guard hold(mutex_);
     auto const found = counters_.find(id);
     if (found == counters_.end()) return;
-    if (auto before = found->second->before) found->second = std::move(before);
-    else counters_.erase(found);
+    if (!found->second->before) return void(counters_.erase(found));
+    found->second = std::shared_ptr(found->second->before);
+    found->second->is_replaced = false;
 }
 
 void sequence_states::forget_all() {
@@ -87,6 +122,7 @@ void sequence_states::set(schema::sequence_descriptor const& sequence, std::int6
     auto found = of(sequence.id, &sequence);
     std::unique_lock hold(found->mutex);
     await_restart(sequence, caller, found, hold);
+    await_leases(*found);
     found->state = {value, is_called};
     found->reserved = 0;
     ++found->turn;
