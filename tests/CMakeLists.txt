@@ -23,7 +23,7 @@ if(NOT PHANTOMDB_CLIENT)
     list(FILTER headers EXCLUDE REGEX "phantomdb/(client|database/remote_query)")
 endif()
 
-set(folders headers two_units compilers compile_fail install_consume promises docs platforms style)
+set(folders headers two_units compilers compile_fail install_consume promises docs platforms style cluster/protocol_model)
 if(TARGET phantomdb_sql)
     list(APPEND folders cluster/groups_simulation generated_queries)
 endif()
