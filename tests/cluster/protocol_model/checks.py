@@ -68,7 +68,7 @@ def check_transactions(w, done):
             for writer in (v.tx for v in later if v.tx.ended and v.tx.ended < tx.began):
                 require(writer.session is not tx.session, "a session misses its own commit")
                 require(False, "a stale read")
-            if w.serializable and tx.applied:
+            if tx.is_serializable and tx.applied:
                 require(all(v.time >= tx.time for v in later), "what was read has changed before the commit")
         for schema_change in schema_changes if tx.applied else ():
             is_earlier = schema_change.time < tx.time or (schema_change.ended and schema_change.ended < tx.began)
@@ -95,6 +95,20 @@ def check_serializability(w, done):
     require(not has_cycle(edges), "not strictly serializable")
 
 
+def check_commit_order(w):
+    """A SERIALIZABLE snapshot sees no commit that was sent after the acknowledgement of one outside the snapshot.
+
+    Readers that abort later count too, and so do the versions that precede the one that was read.
+    """
+    acknowledged = [tx for tx in w.transactions if tx.ended and tx.applied]
+    for reader in (tx for tx in w.transactions if tx.is_serializable):
+        first_outside = min((tx.ended for tx in acknowledged if tx.time >= reader.snapshot_time), default=w.now)
+        for key, _, version in reader.reads:
+            visible = w.versions[key][1 : w.versions[key].index(version) + 1]
+            require(all(v.tx.commit_sent <= first_outside for v in visible), "a snapshot sees a later commit without an earlier one")
+            w.counts["serializable reads"] += 1
+
+
 def check_history(w):
     """Raises `Violation` for the first guarantee that the run has broken."""
     for tx in w.transactions:
@@ -103,6 +117,8 @@ def check_history(w):
     check_atomicity(w)
     check_versions(w)
     check_transactions(w, done)
+    if w.regions == 1:
+        check_commit_order(w)
     if w.serializable:
         check_serializability(w, done)
     for group in w.groups:

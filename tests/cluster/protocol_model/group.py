@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 
+from barrier import wait_for_holds
 from oracle import NEWEST, SPAN
 from scheduler import Abort, Record, Signal
 from two_phase import announce, find_outcome
@@ -16,6 +17,7 @@ class Group:
         self.in_flight, self.applied, self.agreed_at, self.deposed = [], [], 0, None
         self.history = defaultdict(list)  # key -> (index of the commit or prepare entry, commit time, value)
         self.records, self.locks = {}, defaultdict(dict)
+        self.holds = []
 
     # ---- the log: entries are agreed on in order, and an election may cut off its end
 
@@ -73,7 +75,8 @@ class Group:
 
     def elect(self):
         w = self.world
-        self.deposed = Record(position=len(self.applied), until=w.now + 150)
+        self.deposed = Record(position=len(self.applied), until=w.now + 150, epoch=self.epoch, holds=self.holds)
+        self.holds = []
         surviving = w.random.randint(0, len(self.in_flight))
         for entry in self.in_flight[:surviving]:
             self.apply(entry)
@@ -112,6 +115,8 @@ class Group:
     def read(self, tx, key, snapshot_time):
         """Returns the version at snapshot_time, or None if the group does not own the key then."""
         w, keys = self.world, (key, ("owns", key))
+        if self in tx.uncovered and w.mistake != "reads_uncovered_group":
+            raise Abort()
         raised = 0 if snapshot_time == NEWEST or w.mistake == "read_does_not_raise_time" else snapshot_time
         while True:  # Rule 3.
             yield from self.arrive(tx.region, raised, tx)
@@ -180,6 +185,8 @@ class Group:
         """Commits, or prepares if there are several `parts`. Returns the entry's time."""
         w, writes, reads, locks = self.world, tx.writes[self], tx.read_sets[self], tx.locks[self]
         yield from self.arrive(tx.region, 0 if w.mistake == "commit_ignores_times_seen" and not tx.is_move else tx.seen, tx)
+        if len(parts) == 1 or w.mistake != "prepare_ignores_holds":
+            yield from wait_for_holds(self)
         if tx in self.records or any(epoch != self.epoch or tx not in self.locks[key] for key, (_, epoch) in locks.items()):
             raise Abort()
         if any(time >= tx.snapshot_time for key in reads for _, time, _ in self.history[key]):

@@ -3,8 +3,8 @@
 "Rule N" in this folder is item N of that page's section "Times and snapshots".
 
 The model has an oracle that fails over, elections, delayed messages, sessions that die while they commit, shard moves
-and DDL. Each key is a shard. Locks do not wait, so there are no deadlocks. Raft itself, follower reads, change feeds
-and new groups are not modelled.
+and DDL, and the snapshot barrier of barrier.py. Each key is a shard. Locks do not wait, so there are no deadlocks.
+Raft itself, follower reads, change feeds and new groups are not modelled.
 
 --regions adds an extension that the server does not implement, with an oracle for each region. A leader adopts another
 region's time, and a commit is decided, only once the local oracles have passed that time. A snapshot that has not

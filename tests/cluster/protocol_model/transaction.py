@@ -2,6 +2,7 @@
 
 from collections import defaultdict
 
+from barrier import snapshot_with_barrier
 from oracle import NEWEST
 from scheduler import Abort, Record
 from two_phase import announce, find_outcome, pass_oracles
@@ -34,22 +35,26 @@ class Transaction:
         self.seen = 0 if w.mistake == "commit_ignores_earlier_transactions" else session.seen  # Rule 2.
         self.writes, self.locks, self.read_sets = defaultdict(dict), defaultdict(dict), defaultdict(set)
         self.reads, self.applied = [], {}
+        self.is_serializable, self.uncovered, self.commit_sent = w.serializable and not is_move, set(), None
         w.transactions.append(self)
 
     def see(self, time):
         self.seen, self.session.seen = max(self.seen, time), max(self.session.seen, time)
 
+    def workload(self):
+        w = self.world
+        if w.is_quiet:
+            return [self.read_committed, self.foreign_key_writer]
+        if w.serializable:
+            return [self.report, self.snapshot_writer, self.snapshot_writer]
+        if w.is_mixed:
+            writers = [self.serializable_writer, self.snapshot_writer, self.read_committed] + [self.blind_writer] * 12
+            return [self.serializable_report] * 2 + writers
+        return [self.report] * 3 + [self.read_committed] * 3 + [self.foreign_key_writer] * 3 + [self.snapshot_writer, self.change_schema]
+
     def run(self, body=None):
-        w, r = self.world, self.world.random
-        kinds = (
-            [self.read_committed, self.foreign_key_writer]
-            if w.is_quiet
-            else [self.report, self.snapshot_writer, self.snapshot_writer]
-            if w.serializable
-            else [self.report] * 3 + [self.read_committed] * 3 + [self.foreign_key_writer] * 3 + [self.snapshot_writer, self.change_schema]
-        )
         try:
-            yield from body or r.choice(kinds)()
+            yield from body or self.world.random.choice(self.workload())()
             yield from self.commit()
         except Abort:
             self.is_refused = True
@@ -72,13 +77,16 @@ class Transaction:
         w = self.world
         self.asked = set(range(w.regions)) if w.asks_all else {self.region, w.map[first_key].region}
         self.visited |= self.asked
-        self.snapshot_time = max((yield from w.parallel([w.oracles[i].snapshot(self) for i in sorted(self.asked)])))
+        if self.is_serializable and w.regions == 1 and w.mistake != "no_snapshot_barrier":
+            self.snapshot_time, self.uncovered = yield from snapshot_with_barrier(self)
+        else:
+            self.snapshot_time = max((yield from w.parallel([w.oracles[i].snapshot(self) for i in sorted(self.asked)])))
         self.see(self.snapshot_time)
 
     def read(self, key):
         group, version = yield from self.at_owner(key, lambda g: g.read(self, key, self.snapshot_time))
         self.reads.append((key, group, version))
-        if self.world.serializable and not self.is_move:
+        if self.is_serializable:
             self.read_sets[group] |= {key} if self.world.mistake == "validation_ignores_owner" else {key, ("owns", key)}
         return version
 
@@ -108,6 +116,18 @@ class Transaction:
         for key in self.session.choose(1, 2):
             yield from self.write(key)
 
+    def serializable_report(self):
+        self.is_serializable = True
+        yield from self.report(self.session.choose(3, 6))
+
+    def serializable_writer(self):
+        self.is_serializable = True
+        yield from self.snapshot_writer()
+
+    def blind_writer(self):
+        for key in self.session.choose(1, self.world.random.choice([1, 2])):
+            yield from self.write(key)
+
     def read_committed(self):
         yield from self.read(*self.session.choose(1, 1))
         for key in self.session.choose(0, 2):
@@ -135,6 +155,7 @@ class Transaction:
         if not any(self.writes.values()):
             self.ended = w.now
             return
+        self.commit_sent = w.now
         parts = [
             g
             for g in w.groups
@@ -176,7 +197,8 @@ class Transaction:
             raise Abort()
         self.see(time)
         self.ended = self.ended or w.now
-        if self.session.last_written and not w.is_quiet and r.random() < 0.4:  # Another client reads the key at once.
+        # Another client may read the key at once. In mixed runs, that would raise times and hide a faulty barrier.
+        if self.session.last_written and not w.is_quiet and not w.is_mixed and r.random() < 0.4:
             w.at(1, lambda key=self.session.last_written[0]: w.spawn(read_back(w, key)))
 
 

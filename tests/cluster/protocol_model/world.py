@@ -22,6 +22,8 @@ class World(Scheduler):
         self.stays_home = r.random() < 0.5  # Little traffic between regions lets their oracles differ.
         self.serializable, self.asks_all = r.random() < 0.45, r.random() < 0.25
         self.is_quiet = seed % 10 == 3 and not self.serializable  # Without snapshots, many commits share a time.
+        self.is_mixed = self.regions == 1 and seed % 10 >= 7  # SERIALIZABLE transactions run beside those of other levels.
+        self.serializable = self.serializable and not self.is_mixed
         self.oracles = [Oracle(self, i) for i in range(self.regions)]
         self.nodes = [Record(region=i % self.regions, seen=0) for i in range(self.regions * r.choice([1, 3]))]
         self.groups = [Group(self, i, i % self.regions) for i in range(r.choice([2, 3, 4]))]
