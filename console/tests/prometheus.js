@@ -56,9 +56,10 @@ test("the rules are the server's own alerts, over metrics that it has", async ()
   const rules = read("phantomdb.rules.yml");
   assert.deepEqual(distinct(rules, /PhantomDB\w+/g), distinct(`${text} PhantomDBDown`, /PhantomDB\w+/g));
   const used = distinct(rules.replace(/description: .*/g, ""), /(?<![:\w])(phantomdb|pg)_\w+/g);
+  // This cluster has no certificate and no broken link.
   assert.deepEqual(
     used.filter((name) => !text.includes(`\n${name}`)),
-    ["phantomdb_certificate_expiry_timestamp_seconds"],
+    ["phantomdb_certificate_expiry_timestamp_seconds", "phantomdb_cluster_relayed_link"],
   );
   // promtool dislikes the names that postgres_exporter has chosen.
   promtool("check metrics", text.replace(/^(# \w+ )?pg_.*\n/gm, ""));

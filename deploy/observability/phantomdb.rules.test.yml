@@ -435,3 +435,38 @@ tests:
             exp_annotations:
               summary: db1 awaits the outcome of a two-phase commit
               description: Its rows stay locked until all of its Raft groups have leaders. See phantom.groups.
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_relayed_link{job="phantomdb", instance="db2", from="2", to="3"}
+        values: _ 1 1 1 stale
+    alert_rule_test:
+      - {alertname: PhantomDBLinkDown, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBLinkDown
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db2, from: "2", to: "3"}
+            exp_annotations:
+              summary: db2 reports that the link from node 2 to node 3 is down
+              description: Repair the network between these nodes. Another node relays their traffic meanwhile.
+      - {alertname: PhantomDBLinkDown, eval_time: 4m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - series: phantomdb_cluster_clock_offset_seconds{job="phantomdb", instance="db1"}
+        values: 1 1 1.5 1.5
+      - series: phantomdb_cluster_clock_offset_seconds{job="phantomdb", instance="db2"}
+        values: -1 -1 -1.5 -1.5
+    alert_rule_test:
+      - {alertname: PhantomDBClockSkew, eval_time: 2m, exp_alerts: []}
+      - alertname: PhantomDBClockSkew
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has a clock that is over a second off the cluster's median
+              description: Synchronize that node's clock. It uses the other nodes' time meanwhile.
+          - exp_labels: {severity: warning, job: phantomdb, instance: db2}
+            exp_annotations:
+              summary: db2 has a clock that is over a second off the cluster's median
+              description: Synchronize that node's clock. It uses the other nodes' time meanwhile.

@@ -75,6 +75,22 @@ groups:
           summary: "{{ $labels.instance }} awaits the outcome of a two-phase commit"
           description: Its rows stay locked until all of its Raft groups have leaders. See phantom.groups.
 
+      - alert: PhantomDBLinkDown
+        expr: phantomdb_cluster_relayed_link == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports that the link from node {{ $labels.from }} to node {{ $labels.to }} is down"
+          description: Repair the network between these nodes. Another node relays their traffic meanwhile.
+
+      - alert: PhantomDBClockSkew
+        expr: abs(phantomdb_cluster_clock_offset_seconds) > 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a clock that is over a second off the cluster's median"
+          description: Synchronize that node's clock. It uses the other nodes' time meanwhile.
+
       - alert: PhantomDBWritesRefused
         expr: phantomdb_writes_refused == 1
         labels: {severity: critical}
