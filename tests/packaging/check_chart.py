@@ -111,6 +111,8 @@ class Story:
             finally:
                 done.set()
             writer.result()
+        log = self.cluster.jobs["phantomdb-upgrade"].log()
+        assert all(re.search(f"replacing {name},.*keeps a majority", log) for name in self.nodes), log
         evictions = self.cluster.evictions
         assert sorted(each.pod for each in evictions) == sorted(self.nodes), evictions
         assert all(each.others_ready == 2 for each in evictions), evictions
@@ -179,6 +181,18 @@ class Story:
         assert len(self.cluster.available("phantomdb")) == 4 and not self.cluster.evictions
         self.expect_all_rows()
 
+    def upgrade_single_replicas(self) -> None:
+        step("an upgrade ends although a node has the only replica of a Raft group")
+        node = self.nodes["phantomdb-0"]
+        ask(node, "select phantom.set_goal('copies', '1')")
+        settled = "select bool_and(state = 'settled' and cardinality(nodes) = 1) from phantom.shards"
+        wait_until("each shard has one replica", lambda: ask(node, settled) == "t")
+        self.reader.shell(f"helm upgrade phantomdb {self.chart_file()} --reuse-values --set settings.max_connections=90")
+        assert sorted(each.pod for each in self.cluster.evictions) == sorted(self.nodes), self.cluster.evictions
+        log = self.cluster.jobs["phantomdb-upgrade"].log()
+        assert "unavailable until it is back" in log, log
+        self.expect_all_rows()
+
     def restore(self, file: str) -> None:
         self.follow("Restore", BACKUP_FILE=file)
         wait_until("the new release is ready", lambda: len(self.cluster.available("again-phantomdb")) == 3)
@@ -195,7 +209,7 @@ class Story:
 
 def chart(folders: Folders, image: pathlib.Path | None = None) -> None:
     """Pods run in the files of `image`; without one, in this machine's, with the programs of the build."""
-    need("ip", "openssl", *([] if image else ["curl", "jq", "pg_dumpall"]))
+    need("ip", "openssl", *([] if image else ["curl", "jq", "psql", "pg_dumpall"]))
     if "overlay" not in pathlib.Path("/proc/filesystems").read_text():
         raise Missing("the kernel has no overlay file system")
     helm, url = programs.helm(folders.build), repository_url(folders)
@@ -224,6 +238,7 @@ def chart(folders: Folders, image: pathlib.Path | None = None) -> None:
         story.match_backup_alert()
         story.render_bucket_and_key()
         story.grow()
+        story.upgrade_single_replicas()
         story.restore(file)
     except AssertionError:
         for each in server.cluster.selected({}):

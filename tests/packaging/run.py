@@ -26,6 +26,7 @@ CHECKS = {
     "parent": ("check_parent.parent", False),
     "files": ("check_files.files", False),
     "scripts": ("check_files.scripts", False),
+    "upgrade": ("check_upgrade_job.upgrade_job", False),
     "chart": ("check_chart.chart", True),
     "fetch_content": ("check_projects.fetch_content", False),
     "source_archive": ("check_projects.source_archive", False),

@@ -31,6 +31,14 @@ securityContext:
     secretKeyRef: {name: {{ include "phantomdb.passwordSecret" . | quote }}, key: password}
 {{- end -}}
 
+{{/* Variables with which a job connects through the Service. The job must mount the CA's certificate. */}}
+{{- define "phantomdb.client" -}}
+{{ include "phantomdb.login" . }}
+- {name: PGHOST, value: {{ include "phantomdb.name" . }}.{{ .Release.Namespace }}.svc}
+- {name: PGSSLMODE, value: verify-full}
+- {name: PGSSLROOTCERT, value: /etc/phantomdb/tls/ca.crt}
+{{- end -}}
+
 {{/* The spec of a pod that runs `.command` as a client of the cluster, with the backups mounted. `.root` is the chart's context. */}}
 {{- define "phantomdb.backupPod" -}}
 {{- $command := .command -}}
@@ -43,10 +51,7 @@ containers:
     {{- include "phantomdb.container" . | nindent 4 }}
     command: {{ toJson $command }}
     env:
-      {{- include "phantomdb.login" . | nindent 6 }}
-      - {name: PGHOST, value: {{ include "phantomdb.name" . }}.{{ .Release.Namespace }}.svc}
-      - {name: PGSSLMODE, value: verify-full}
-      - {name: PGSSLROOTCERT, value: /etc/phantomdb/tls/ca.crt}
+      {{- include "phantomdb.client" . | nindent 6 }}
       - {name: NAME, value: {{ include "phantomdb.name" . }}}
       - {name: KEEP, value: {{ .Values.backup.keep | quote }}}
     volumeMounts:

@@ -84,6 +84,7 @@ spec:
             - {name: sql, containerPort: 5432}
             - {name: cluster, containerPort: 7000}
             - {name: metrics, containerPort: 9432}
+          # /can-stop must not be the probe: when one node fails, it would take the healthy ones out of the Service.
           readinessProbe:
             httpGet: {path: /ready, port: metrics}
             periodSeconds: 2

@@ -22,13 +22,20 @@ spec:
           {{- include "phantomdb.container" . | nindent 10 }}
           command: [bash, /etc/phantomdb/scripts/upgrade]
           env:
+            {{- include "phantomdb.client" . | nindent 12 }}
+            - {name: PGCONNECT_TIMEOUT, value: "10"}
             - {name: NAME, value: {{ $name }}}
             - {name: NODES_DOMAIN, value: {{ include "phantomdb.nodesDomain" . }}}
             - name: SELECTOR
               value: app.kubernetes.io/name=phantomdb,app.kubernetes.io/instance={{ .Release.Name }},app.kubernetes.io/component=node
           volumeMounts:
             - {name: scripts, mountPath: /etc/phantomdb/scripts}
+            - {name: authority, mountPath: /etc/phantomdb/tls}
       volumes:
+        - name: authority
+          secret:
+            secretName: {{ include "phantomdb.tlsSecret" . | quote }}
+            items: [{key: ca.crt, path: ca.crt}]
         - name: scripts
           configMap: {name: {{ $name }}-scripts}
 ---
