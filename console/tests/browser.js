@@ -323,5 +323,6 @@ step("a cluster: hand over, and go on looking while nobody leads", async () => {
   await sees("Writes fail until a majority");
   await open("Alerts");
   await sees("No leader:");
+  await sees(/Nodes \d and \d are unreachable\. Not all data is available\./);
   await inspect("alerts");
 });

@@ -179,9 +179,12 @@ step("a killed node is reported, with the shards that lack replicas", async () =
   await eventually(() => admin.run("select 1 from phantom.shards where $1 = any(nodes)", [numberOf(doomed)]));
   await doomed.stop("SIGKILL");
   await open("Overview");
-  await sees(`The figures of node ${numberOf(doomed)} are missing`);
+  await sees(`Node ${numberOf(doomed)} is unreachable. All data is available.`);
   await sees("no answer");
   await page.getByRole("link", { name: "Open the shards and goals" }).first().waitFor();
+  await eventually(
+    async () => (await page.locator(".note", { hasText: /unreachable|reached|missing|lacks? replicas/ }).count()) === 1,
+  );
   await inspectBoth("cluster-overview");
   await page.getByRole("link", { name: "Open the shards and goals" }).first().click();
   await sees("lacks copies");
@@ -235,12 +238,19 @@ step("Raft groups are shown with their leaders, replicas and shards", async () =
   await eventually(async () => (await cells(2)).join() === "root,ready,ready,ready");
   assert.deepEqual(await cells(1), ["root", "1", "2", "3"]);
   for (const name of await cells(3)) assert.match(name, /^Node [123]$/);
+  const canStop = async () => (await page.locator("[data-title='Can be stopped'] .badge").allInnerTexts()).join();
+  await eventually(async () => (await canStop()) === "yes,yes,yes");
   await inspectBoth("raft-groups");
   await page.getByRole("link", { name: "Their shards" }).click();
   await sees(/hashes 0 to \d+/);
   assert.deepEqual(await column(4, "[aria-label='Shards, in key order']"), ["1", "2", "3"]);
-  await members.find((node) => node !== root)?.stop("SIGKILL");
+  const killed = members.find((node) => node !== root);
+  await killed?.stop("SIGKILL");
   await open("Cluster");
   await eventually(async () => (await cells(2)).join() === "root,lacks copies,lacks copies,lacks copies");
   for (const replicas of await cells(4)) assert.match(replicas, /unreachable/);
+  await eventually(async () => (await canStop()) === members.map((node) => (node === killed ? "yes" : "no")).join());
+  await button(`Remove node ${members.findIndex((node) => node !== root && node !== killed) + 1}`).click();
+  await sees(/be stopped now\? no \w+/, "dialog");
+  await button("Cancel").click();
 });

@@ -24,6 +24,7 @@ PROGRAMS = {
     "browser": [CHROMIUM],
     "data-tools": [CHROMIUM],
     "operations": [CHROMIUM],
+    "outages": [CHROMIUM],
 }
 
 

@@ -1,10 +1,12 @@
 import { moment } from "../lib/format";
 import { groupBy } from "../lib/groups";
 import { useNodeRows } from "../lib/nodes";
+import { explainsAlert, useOutage } from "../lib/outage";
 import { link } from "../lib/route";
 import { Badge, Card, Pending } from "../parts/basics";
 import { List } from "../parts/list";
 import { MissingNodes } from "../parts/nodes";
+import { OutageBanner } from "../parts/outage";
 
 interface Alert {
   name: string;
@@ -22,7 +24,11 @@ const relatedPages = [
   { names: /^PhantomDBSaga/, page: "sagas", text: "Open the sagas" },
   { names: /^PhantomDB(Subscription|Slot)/, page: "replication", text: "Open the subscriptions and slots" },
   { names: /^PhantomDBGoal/, page: "shards", text: "Open the shards and goals" },
-  { names: /^PhantomDB(NoLeader|NodeBehind|Group|CommitUndecided)/, page: "cluster", text: "Open the cluster" },
+  {
+    names: /^PhantomDB(NoLeader|NodeBehind|Group|CommitUndecided|LinkDown|ClockSkew)/,
+    page: "cluster",
+    text: "Open the cluster",
+  },
   { names: /^PhantomDB(LongLockWait|IdleTransaction|ManyConnections)/, page: "sessions", text: "Open the sessions" },
   { names: /^PhantomDBNoRecentBackup/, page: "backups", text: "Open the backups" },
 ];
@@ -32,20 +38,36 @@ function RelatedPage({ name }: { name: string }) {
   return related ? <a href={link(related.page)}>{related.text}</a> : null;
 }
 
-/** An alert that several nodes raise in the same words is shown once. */
+/** An alert that several nodes raise in the same words is shown once. Those that an outage explains go into its banner. */
 export function FiringAlerts() {
   const alerts = useNodeRows<Alert>("select * from phantom.alerts order by severity, since", { everySeconds: 5 });
-  if (!alerts.rows) return <Pending of={alerts} />;
+  const { outage, error } = useOutage();
+  if (!alerts.rows || (outage === undefined && !error)) return <Pending of={alerts} />;
   const bySeverity = alerts.rows.toSorted((a, b) => a.severity.localeCompare(b.severity));
+  const distinct = groupBy(bySeverity, ({ name, summary }) => name + summary);
+  const explained = outage ? distinct.filter(([alert]) => explainsAlert(outage, alert)) : [];
+  const unrelated = distinct.filter((raised) => !explained.includes(raised));
+  const failures = alerts.failures?.filter(({ node }) => node === null || !outage?.unreachableNodes.includes(node));
   return (
     <>
-      <MissingNodes of={alerts} />
-      {alerts.rows.length === 0 && !alerts.failures?.length && (
+      <OutageBanner outage={outage}>
+        {failures?.length !== alerts.failures?.length && <p>This page leaves out the figures of unreachable nodes.</p>}
+        {explained.map(([{ name, summary, since, advice }]) => (
+          <p key={name + summary}>
+            {inWords(name)}: {summary} <RelatedPage name={name} />{" "}
+            <small>
+              Since {moment(since)}. {advice}
+            </small>
+          </p>
+        ))}
+      </OutageBanner>
+      <MissingNodes of={{ failures }} />
+      {!outage && alerts.rows.length === 0 && !alerts.failures?.length && (
         <p class="note good">
           <strong>All is well.</strong> No alerts are firing.
         </p>
       )}
-      {groupBy(bySeverity, ({ name, summary }) => name + summary).map((raised) => {
+      {unrelated.map((raised) => {
         const [{ name, severity, since, summary, advice, node }] = raised;
         return (
           <div key={name + node} class={`note ${severity === "critical" ? "bad" : "warn"}`}>

@@ -1,10 +1,13 @@
 import { copy } from "../lib/export";
 import { count } from "../lib/format";
 import { type Action, useAction, useRows } from "../lib/hooks";
+import { isRedundancyGoal, useOutage } from "../lib/outage";
 import { link } from "../lib/route";
 import { Badge, Card, Figures, Pending, Progress } from "../parts/basics";
 import { confirmAndRun } from "../parts/dialog";
 import { figure, List } from "../parts/list";
+import { OutageBanner } from "../parts/outage";
+import { CanStopLine, useCanStopField } from "../parts/stop-checks";
 import { RaftGroups } from "./shards/raft-groups";
 
 interface Member {
@@ -72,6 +75,7 @@ function Controls({ member: { node, role, reachable }, action }: { member: Membe
       {
         title: `Remove node ${node}?`,
         text: "The node leaves the cluster permanently, and its process exits.",
+        detail: <CanStopLine node={node} />,
         sql: `select phantom.remove_node(${node})`,
         verb: "Remove node",
       },
@@ -95,16 +99,26 @@ function Controls({ member: { node, role, reachable }, action }: { member: Membe
   );
 }
 
-function UnmetGoals() {
+function Banners() {
+  const { outage } = useOutage();
   const { rows = [] } = useRows<{ goal: string; problem: string }>(
     "select goal, problem from phantom.goals where stated and not met",
     {
       everySeconds: 5,
     },
   );
+  const explained = outage ? rows.filter(({ goal }) => isRedundancyGoal(goal)) : [];
+  const unrelated = rows.filter((row) => !explained.includes(row));
   return (
     <>
-      {rows.map(({ goal, problem }) => (
+      <OutageBanner outage={outage}>
+        {explained.map(({ goal, problem }) => (
+          <p key={goal}>
+            The goal {goal} is not met. {problem} <a href={link("shards")}>Open the shards and goals</a>
+          </p>
+        ))}
+      </OutageBanner>
+      {unrelated.map(({ goal, problem }) => (
         <p key={goal} class="note warn">
           <strong>The goal {goal} is not met.</strong> {problem} <a href={link("shards")}>Open the shards and goals</a>
         </p>
@@ -121,6 +135,7 @@ export function Cluster() {
      from phantom.cluster order by node`,
     { everySeconds: 2 },
   );
+  const canStop = useCanStopField();
   const action = useAction();
   const members = loaded.rows;
   if (!members) return <Pending of={loaded} />;
@@ -144,13 +159,10 @@ export function Cluster() {
           Term: count(contact.term),
         }}
       />
-      {!leader && (
-        <p class="note bad">The cluster has no leader. Writes fail until a majority of the nodes can reach each other.</p>
-      )}
+      <Banners />
       {leader && !leader.self && (
         <p class="note">Only the leader knows the replication lag, and only the leader can change the cluster's membership.</p>
       )}
-      <UnmetGoals />
       <Progress of={action} />
       <Card title="Nodes" tools={<a href={link("shards")}>Shards, goals and draining</a>}>
         <List<Member>
@@ -161,6 +173,7 @@ export function Cluster() {
             { title: "Node", value: (row) => row.node },
             { title: "Role", show: ({ role }) => <Badge tone={role === "leader" ? "accent" : undefined}>{role}</Badge> },
             { title: "State", show: NodeState },
+            canStop,
             ...(members.some(({ locality }) => locality) ? [{ title: "Locality", value: (row: Member) => row.locality }] : []),
             {
               title: "Address",
@@ -171,8 +184,8 @@ export function Cluster() {
                 </>
               ),
             },
-            figure("Log position", (row) => row.position),
-            figure("Entries behind", (row) => row.lag),
+            figure("Position", (row) => row.position),
+            figure("Lag", (row) => row.lag),
             { title: "Console", show: (row) => (row.self ? "this node" : <ConsoleLink {...row} />) },
             {
               title: "Actions",

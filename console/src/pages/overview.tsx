@@ -9,6 +9,7 @@ import { Dialog } from "../parts/dialog";
 import { Lines } from "../parts/lines";
 import { figure, List } from "../parts/list";
 import { MissingNodes, NodeChoice, nodeField, ofChosenNode } from "../parts/nodes";
+import { useCanStopField } from "../parts/stop-checks";
 import { FiringAlerts } from "./alerts";
 import { StatementLink } from "./slow";
 
@@ -57,6 +58,7 @@ const factsSql = `select now(), pg_postmaster_start_time() as started, (select r
   current_setting('max_connections')::int as allowed`;
 
 function Nodes({ nodes, facts, history }: { nodes: number[]; facts: (Facts & OnNode)[]; history: (Point & OnNode)[] }) {
+  const canStop = useCanStopField();
   const rows = nodes.map((node) => ({
     node,
     facts: facts.find((row) => row.node === node),
@@ -76,6 +78,7 @@ function Nodes({ nodes, facts, history }: { nodes: number[]; facts: (Facts & OnN
           figure("Memory", (row) => row.latest?.memory_bytes ?? null, bytes),
           figure("Free on disk", (row) => row.latest?.disk_free_bytes ?? null, bytes),
           figure("Uptime", ({ facts }) => (facts ? facts.now - facts.started : null), age),
+          canStop,
         ]}
       />
     </Card>

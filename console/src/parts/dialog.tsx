@@ -1,4 +1,5 @@
 import { signal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { withoutReordering } from "../lib/format";
 import type { Action } from "../lib/hooks";
@@ -36,6 +37,7 @@ export function Buttons({ onCancel, children }: Parent & { onCancel(): void }) {
 interface Question {
   title: string;
   text: string;
+  detail?: ComponentChildren;
   sql?: string;
   verb: string;
 }
@@ -62,6 +64,7 @@ export function Confirmation() {
   return (
     <Dialog title={question.title} onClose={answer(false)}>
       <p>{question.text}</p>
+      {question.detail}
       {question.sql && <pre>{withoutReordering(question.sql)}</pre>}
       <Buttons onCancel={answer(false)}>
         <button type="button" class="danger" onClick={answer(true)}>

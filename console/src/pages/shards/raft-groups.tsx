@@ -29,6 +29,7 @@ const tones: Record<string, Tone> = {
   draining: "accent",
   surplus: "accent",
   "lacks copies": "warn",
+  rebuilding: "warn",
 };
 
 export const groupName = (group: number) => (group === 0 ? "root" : String(group));
@@ -52,35 +53,27 @@ export function RaftGroups({ members }: { members: Reachability[] }) {
   const loaded = useLeaderRows<RaftGroup>("select * from phantom.groups order by raft_group", { everySeconds: 3 });
   const groups = loaded.rows ?? [];
   if (groups.length < 2) return <Problem error={loaded.error} />;
-  const leaderless = groups.filter(({ state }) => state === "unreachable").map((group) => group.raft_group);
   return (
-    <>
-      {leaderless.length > 0 && (
-        <p class="note bad">
-          These Raft groups have no leader: {leaderless.join(", ")}. Statements that need their rows fail, and so does DDL.
-        </p>
-      )}
-      <Card title="Raft groups" tools={<a href={link("shards")}>Their shards</a>}>
-        <List<RaftGroup>
-          of={loaded}
-          id={(row) => row.raft_group}
-          empty=""
-          fields={[
-            { title: "Group", value: (row) => row.raft_group, show: (row) => groupName(row.raft_group) },
-            {
-              title: "State",
-              value: (row) => row.state,
-              show: ({ state }) => <Badge tone={tones[state] ?? "bad"}>{state}</Badge>,
-            },
-            { title: "Leader", value: (row) => row.leader, show: ({ leader }) => (leader === null ? "none" : `Node ${leader}`) },
-            { title: "Replicas on nodes", show: (group) => <Replicas group={group} members={members} /> },
-            ...(groups.some(({ region }) => region) ? [{ title: "Region", value: (row: RaftGroup) => row.region ?? "–" }] : []),
-            figure("Shards", (row) => row.shards),
-            figure("Size", (row) => row.bytes, bytes),
-            figure("Commits by this leader", (row) => row.commits),
-          ]}
-        />
-      </Card>
-    </>
+    <Card title="Raft groups" tools={<a href={link("shards")}>Their shards</a>}>
+      <List<RaftGroup>
+        of={loaded}
+        id={(row) => row.raft_group}
+        empty=""
+        fields={[
+          { title: "Group", value: (row) => row.raft_group, show: (row) => groupName(row.raft_group) },
+          {
+            title: "State",
+            value: (row) => row.state,
+            show: ({ state }) => <Badge tone={tones[state] ?? "bad"}>{state}</Badge>,
+          },
+          { title: "Leader", value: (row) => row.leader, show: ({ leader }) => (leader === null ? "none" : `Node ${leader}`) },
+          { title: "Replicas on nodes", show: (group) => <Replicas group={group} members={members} /> },
+          ...(groups.some(({ region }) => region) ? [{ title: "Region", value: (row: RaftGroup) => row.region ?? "–" }] : []),
+          figure("Shards", (row) => row.shards),
+          figure("Size", (row) => row.bytes, bytes),
+          figure("Commits by this leader", (row) => row.commits),
+        ]}
+      />
+    </Card>
   );
 }

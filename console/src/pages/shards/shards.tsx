@@ -3,6 +3,7 @@ import { bytes, contains, count } from "../../lib/format";
 import { sumOf } from "../../lib/groups";
 import { type Action, useAction, useRows } from "../../lib/hooks";
 import { useLeaderRows } from "../../lib/nodes";
+import { useOutage } from "../../lib/outage";
 import { link } from "../../lib/route";
 import {
   Badge,
@@ -20,6 +21,8 @@ import {
 } from "../../parts/basics";
 import { confirmAndRun } from "../../parts/dialog";
 import { figure, List } from "../../parts/list";
+import { OutageBanner } from "../../parts/outage";
+import { CanStopLine, useCanStopField } from "../../parts/stop-checks";
 import { NodeState } from "../cluster";
 import { Goals } from "./goals";
 import { groupName } from "./raft-groups";
@@ -72,6 +75,7 @@ function DrainButton({ member: { node, draining, self }, action }: { member: Mem
         text: `The node hands over its leadership, ends its sessions, refuses new ones, and moves its shards to other nodes. ${
           self ? "It serves this console, so continue in the console of another node." : "Do not drain a node just to restart it."
         }`,
+        detail: <CanStopLine node={node} />,
         sql: `select phantom.drain_node(${node})`,
         verb: "Drain node",
       },
@@ -85,6 +89,7 @@ function DrainButton({ member: { node, draining, self }, action }: { member: Mem
 }
 
 function Nodes({ members, shards, action }: { members: Member[]; shards: Shard[]; action: Action }) {
+  const canStop = useCanStopField();
   const rows = members.map((member) => {
     const own = shards.filter(({ nodes }) => nodes.includes(member.node));
     const incoming = shards.filter(({ filling }) => filling.includes(member.node)).length;
@@ -116,6 +121,7 @@ function Nodes({ members, shards, action }: { members: Member[]; shards: Shard[]
           { title: "Zone", value: (row) => row.zone ?? "–" },
           { title: "Role", value: (row) => row.role },
           { title: "State", show: NodeState },
+          canStop,
           ...(shards.length > 0 ? storage : []),
           { title: "Actions", kind: "number", show: (row) => <DrainButton member={row} action={action} /> },
         ]}
@@ -198,6 +204,7 @@ function ShardList({ shards, members }: { shards: Shard[]; members: Member[] }) 
 export default function Shards() {
   const cluster = useRows<Member>("select * from phantom.cluster order by node", { everySeconds: 2 });
   const loaded = useLeaderRows<Shard>("select * from phantom.shards", { everySeconds: 3 });
+  const { outage } = useOutage();
   const action = useAction();
   const [members, shards] = [cluster.rows, loaded.rows ?? []];
   if (!members) return <Pending of={cluster} />;
@@ -212,6 +219,7 @@ export default function Shards() {
     );
   if (!loaded.rows && !loaded.error) return <Pending of={loaded} />;
   const unavailable = shards.filter(isUnavailable).length;
+  const shardsNote = unavailable > 0 && <p>Some shards cannot be read, and the sizes on this page leave them out.</p>;
   return (
     <>
       <Problem error={loaded.error} />
@@ -227,11 +235,8 @@ export default function Shards() {
           }}
         />
       )}
-      {unavailable > 0 && (
-        <p class="note bad">
-          No replica of some shards is reachable. Statements that need their rows fail, and the sizes on this page leave them out.
-        </p>
-      )}
+      <OutageBanner outage={outage}>{shardsNote}</OutageBanner>
+      {!outage && shardsNote && <div class="note bad">{shardsNote}</div>}
       <Progress of={action} />
       <Nodes members={members} shards={shards} action={action} />
       <Goals hasShards={loaded.rows?.length !== 0} />

@@ -1,2 +1,0 @@
-import{a as m,b as g}from"./chunk.AGQSQQQR.js";import{S as c,X as t,da as u,ka as l,q as a}from"./chunk.BJV7FDBI.js";function w({title:p,statements:n,shown:r=n,verb:d,done:f,onDone:b,onClose:i,children:y}){let o=c(),e=n.length>0&&!o.isBusy,P=()=>o.run(async h=>(await h.transact(n),i(),b?.(),f));function s(){o.cancel(),i()}return t(m,{title:p,onClose:s,children:t(l,{onSubmit:()=>e&&P(),children:[y,r.length>0&&t("pre",{children:[a(r.join(`;
-`)),";"]}),t(u,{of:o}),t(g,{onCancel:s,children:t("button",{type:"submit",class:"primary",disabled:!e,children:d})})]})})}export{w as a};
