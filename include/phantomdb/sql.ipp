@@ -502,6 +502,7 @@
 #include <phantomdb/sql/shards/object_rules.ipp>
 #include <phantomdb/sql/shards/rebalancer.ipp>
 #include <phantomdb/sql/shards/shard_meter.ipp>
+#include <phantomdb/sql/shards/stop_checks.ipp>
 #include <phantomdb/sql/shards/table_places.ipp>
 #include <phantomdb/sql/shards/wanted_tables.ipp>
 #include <phantomdb/sql/spread/holder.ipp>

@@ -71,7 +71,7 @@ struct command_line {
     log_level level = log_level::info;
     std::optional<std::int64_t> slow_ms;
     std::int64_t login_timeout_s = 60, drain_s = 0;
-    std::optional<std::string> http, ping;
+    std::optional<std::string> http, ping, can_stop;
     server::http::service_options web;
     bool synchronous_commit = true;
     std::vector<std::string> settings;
@@ -142,6 +142,13 @@ void describe_http(CLI::App& app, command_line& line) {
            "request /ready at host:port (default: 127.0.0.1:8432) and exit with status 0 if the server is ready, else "
            "1")
         ->expected(0, 1)
+        ->group("HTTP");
+    app.add_option_function<std::string>(
+           "--can-stop", [&line](std::string const& address) { line.can_stop = address; },
+           "request /can-stop at host:port (default: 127.0.0.1:8432) and exit with status 0 if the cluster can do "
+           "without that node, else 1")
+        ->expected(0, 1)
+        ->excludes("--ping")
         ->group("HTTP");
 }
 
@@ -566,8 +573,10 @@ int main(int argument_count, char* arguments[]) {
     } catch (CLI::ParseError const& said) {
         return app.exit(said) == 0 ? 0 : 1;
     }
-    if (line.ping)
-        return ping(line.ping->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *line.ping);
+    if (auto const& address = line.ping ? line.ping : line.can_stop) {
+        return ping(address->empty() ? "127.0.0.1:" + std::to_string(server::http::default_port) : *address,
+                    line.ping ? "/ready" : "/can-stop");
+    }
     if (!line.check.empty()) {
         warn_of_unused_options(app, "--check", {});
         return check(line.check, line.key);

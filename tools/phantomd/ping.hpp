@@ -3,5 +3,5 @@
 
 #include <string>
 
-/// Asks `/ready` at `host:port`, for five seconds at most, and prints the answer. Exit statuses: 0 ready, 1 not ready or not there.
-int ping(std::string const& address);
+/// Requests `path` at `host:port`, for five seconds at most, and prints the answer. Returns 0 for status 200, else 1.
+int ping(std::string const& address, std::string const& path);

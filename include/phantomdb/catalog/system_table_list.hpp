@@ -130,4 +130,5 @@
     X(14002, "goals", "goal text, value text, stated bool, met bool, problem text, advice text", fill_goals) \
     X(14003, "shards", "shard int8, starts_at text, ends_before text, rows int8, bytes int8, nodes _int8, filling _int8, filled_bytes int8, region text, pinned bool, state text, raft_group int8, hash_from int4, hash_to int4", fill_shards) \
     X(14004, "shard_spans", "relation regclass, shard int8, starts_at text, ends_before text, rows int8, bytes int8, nodes _int8, beside regclass, raft_group int8, hash_from int4, hash_to int4", fill_shard_spans) \
-    X(14005, "groups", "raft_group int8, leader int8, nodes _int8, voters _int8, state text, shards int8, bytes int8, commits int8, term int8, preferred_leader int8, region text", fill_raft_groups)
+    X(14005, "groups", "raft_group int8, leader int8, nodes _int8, voters _int8, state text, shards int8, bytes int8, commits int8, term int8, preferred_leader int8, region text", fill_raft_groups) \
+    X(14006, "stop_checks", "node int8, can_stop bool, reason text", fill_stop_checks)

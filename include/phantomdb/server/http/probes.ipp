@@ -5,6 +5,7 @@
 #include <phantomdb/server/http/probes.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/monitor/readings.hpp>
+#include <phantomdb/sql/shards/stop_checks.hpp>
 
 namespace phantomdb::server::http {
 
@@ -65,6 +66,11 @@ std::string why_not_ready(sql::instance& store, bool for_writes) {
     }
     if (for_writes && sql::monitor::readings(store.shared()).refuses_writes) return "the disk is full or failing";
     return {};
+}
+
+std::string why_not_stoppable(sql::instance& store) {
+    if (store.replica() == nullptr) return {};
+    return sql::check_stops(store.shared())[store.replica()->status().self];
 }
 
 std::string metrics_text(sql::instance& store) {

@@ -110,7 +110,7 @@ struct service::state {
             options.metrics_address, options.tls, options.patience, [this](channel& talk, remote_end const&) {
                 converse(talk, [&](request const& head) {
                     if (!serve_probe(talk, head))
-                        throw refusal(status::not_found, "this address serves /health, /ready and /metrics");
+                        throw refusal(status::not_found, "this address serves /health, /ready, /can-stop and /metrics");
                 });
             });
         metrics_url = "http://" + env::text_of({host_part(options.metrics_address), metrics->open()}) + "/metrics";
@@ -165,6 +165,10 @@ struct service::state {
             if (reason.empty()) reason = why_not_ready(open_database().store, head.parameter("write").has_value());
             if (reason.empty()) respond_json(talk, {{"ready", true}});
             else respond_json(talk, {{"ready", false}, {"reason", reason}}, status::unavailable);
+        } else if (head.path == "/can-stop") {
+            std::string const reason = why_not_stoppable(open_database().store);
+            if (reason.empty()) respond_json(talk, {{"can_stop", true}});
+            else respond_json(talk, {{"can_stop", false}, {"reason", reason}}, status::unavailable);
         } else if (head.path == "/metrics") {
             talk.respond(status::ok, "text/plain; version=0.0.4; charset=utf-8", metrics_text(open_database().store));
         }

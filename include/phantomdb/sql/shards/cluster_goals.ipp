@@ -6,6 +6,7 @@
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/cluster_goals.hpp>
+#include <phantomdb/sql/shards/stop_checks.hpp>
 
 #include <algorithm>
 #include <charconv>
@@ -185,6 +186,10 @@ void drain_node(session_core& session, raft::node_id number) {
     }
     change.write();
     change.warn_of_unmet_goals();
+    if (std::string const reason = check_stops(session.shared)[number]; !reason.empty()) {
+        session.note(severity::warning, errc::warning, "node " + std::to_string(number) + " must not be stopped yet",
+                     reason, "Wait until phantom.stop_checks shows can_stop for it.");
+    }
 }
 
 void undrain_node(session_core& session, raft::node_id number) {

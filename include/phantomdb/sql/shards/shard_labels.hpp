@@ -18,7 +18,7 @@ namespace phantomdb::sql {
 
 /// Returns an array of the numbers of these nodes.
 inline std::string node_numbers(std::set<raft::node_id> const& nodes) {
-    std::multiset<raft::node_id> numbers;
+    std::set<raft::node_id> numbers;  // A node whose disk was replaced may have two IDs.
     for (raft::node_id const id : nodes) numbers.insert(cluster::number_of(id));
     return make_array(array_of(type_id::int8), numbers);
 }

@@ -5,6 +5,7 @@
 #include <phantomdb/sql/shards/group_survey.hpp>
 #include <phantomdb/sql/shards/legacy/shard_survey.hpp>
 #include <phantomdb/sql/shards/root_survey.hpp>
+#include <phantomdb/sql/shards/stop_checks.hpp>
 
 namespace phantomdb::sql {
 
@@ -76,6 +77,12 @@ void fill_shard_spans(system_rows& rows) {
     if (legacy.map().empty()) root_survey(rows, root, groups.map()).add_spans();
     legacy.add_spans(groups.map());
     groups.add_spans();
+}
+
+void fill_stop_checks(system_rows& rows) {
+    if (rows.session.shared.replica == nullptr) return;
+    for (auto const& [node, reason] : check_stops(rows.session.shared))
+        rows.add(node, reason.empty(), null_if_empty(reason));
 }
 
 void fill_raft_groups(system_rows& rows) {
