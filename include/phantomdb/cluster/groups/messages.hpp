@@ -155,6 +155,9 @@ enum class group_request_kind : std::uint8_t {
     hold,         ///< the longest time in milliseconds; `hold_reply`. Any node serves it (snapshot_barrier.hpp).
     release,      ///< the ID of a hold; whether that was intact
     epoch,        ///< nothing; the epoch of the leader, which has confirmed its leadership
+    // These replace `record` and `outcome` once a participant has been given up (two_phase.hpp).
+    record_after_loss,   ///< `record_request`; `commit_record`
+    outcome_after_loss,  ///< `outcome_request`, and the number of participants that are given up; as for `outcome`
 };
 
 struct group_request {

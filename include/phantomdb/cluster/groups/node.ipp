@@ -97,6 +97,13 @@ void group_node::add_handlers() {
     serve(outcome, [](group_replica& replica, body_type body, cancel_type) {
         return pack(replica.apply_outcome(unpack<outcome_request>(body)));
     });
+    serve(record_after_loss, [](group_replica& replica, body_type body, cancel_type) {
+        return pack(replica.find_record_after_loss(unpack<record_request>(body)));
+    });
+    serve(outcome_after_loss, [](group_replica& replica, body_type body, cancel_type) {
+        auto const [request, losses] = unpack<std::pair<outcome_request, std::uint64_t>>(body);
+        return pack(replica.apply_outcome(request, losses));
+    });
     serve(mark, [](group_replica& replica, body_type body, cancel_type) {
         auto const request = unpack<mark_request>(body);
         if (replica.require_leader() < request.epoch) throw not_served_here();

@@ -99,7 +99,10 @@ public:
     /// Commits, or prepares if the order has participants. Throws as `shard::commit`.
     commit_result commit(group_caller const& caller, commit_order order);
     commit_record find_record(record_request const& request);
-    storage::lsn_type apply_outcome(outcome_request const& request);
+    /// Afterwards, no leader of the group applies a commit that was decided before a loss that the caller knows of.
+    commit_record find_record_after_loss(record_request const& request);
+    /// Refuses a commit if more than `known_losses` of its participants have been given up.
+    storage::lsn_type apply_outcome(outcome_request const& request, std::uint64_t known_losses = 0);
     /// Commits a batch of the group's own records.
     void commit_records(storage::write_batch batch, std::uint64_t epoch);
 

@@ -6,6 +6,7 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/snapshot_barrier.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
@@ -44,6 +45,21 @@ private:
 /// The caller must look for the record first.
 bool may_have_expired(mvcc::local_shard& shard, commit_id id) {
     return id.number <= stored_number(shard.stored(), id.expiry_key());
+}
+
+/// Returns whether `held_transactions::take` has failed because another thread has the claim, or has just used it.
+bool is_claim_conflict(error const& failure) {
+    return failure.code == errc::object_not_in_prerequisite_state || failure.code == errc::undefined_object;
+}
+
+bool can_claim(mvcc::local_shard& shard, commit_id id) {
+    try {
+        auto const claim = shard.held().take(id.held_name());
+        return true;
+    } catch (error const& failure) {
+        if (!is_claim_conflict(failure)) throw;
+        return false;
+    }
 }
 
 /// The log gives a batch that ends with this record its commit time (stamped_entry.hpp).
@@ -113,7 +129,7 @@ std::string group_replica::carry_out(call_kind kind, std::string_view body, grou
 
 void group_replica::require_time(std::uint64_t epoch) {
     if (group_ == root_group || timed_epoch_ == epoch) return;
-    node_.times().issue();
+    node_.await_root(node_.times().issue().barrier);  // The predecessor may also have known of a lost group.
     timed_epoch_ = epoch;
 }
 
@@ -345,7 +361,17 @@ commit_record group_replica::find_record(record_request const& request) {
     }
 }
 
-storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
+commit_record group_replica::find_record_after_loss(record_request const& request) {
+    std::uint64_t const epoch = require_leader();
+    node_.root().catch_up();
+    // An outcome that has passed the check in `apply_outcome` keeps its claim until it is applied.
+    while (find_record(request).state == commit_state::prepared && !can_claim(shard(), request.id))
+        node_.pause(record_poll);
+    close_below(newest_time, epoch);
+    return find_record(request);
+}
+
+storage::lsn_type group_replica::apply_outcome(outcome_request const& request, std::uint64_t known_losses) {
     std::uint64_t const epoch = require_leader();
     node_.time().raise(request.commit_time.value_or(0));
     if (!stored_record(request.id)) close_below(newest_time, epoch);  // A deposed leader may lack the record.
@@ -359,6 +385,9 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
         require_time(epoch);
         try {
             auto claim = shard().held().take(name);
+            if (request.commit_time &&
+                count_removed(node_.root().shard().stored(), prepared->participants) > known_losses)
+                throw error(no_leader_answers, "a Raft group was given up after the outcome of its commit was decided");
             storage::write_batch batch = request.commit_time ? prepared->writes : storage::write_batch();
             prepared_changes const of_clients(shard(), batch, name);
             commit_state const state = request.commit_time ? commit_state::committed : commit_state::aborted;
@@ -374,8 +403,7 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request) {
             of_clients.apply();
             claim.remove();
         } catch (error const& failure) {
-            // Another thread has the claim, or has just used it.
-            if (failure.code != errc::object_not_in_prerequisite_state && failure.code != errc::undefined_object) throw;
+            if (!is_claim_conflict(failure)) throw;
             continue;
         }
         return shard().stored().lsn();

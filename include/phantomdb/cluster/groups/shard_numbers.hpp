@@ -4,8 +4,10 @@
 
 #include <phantomdb/cluster/groups/map.hpp>
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace phantomdb::cluster {
 
@@ -21,6 +23,13 @@ bool was_removed(Snapshot const& root, group_id group) {
     if (group == root_group) return false;
     return root.get(given_up_key(group)) ||
            (!root.get(group_record_key(group)) && group <= stored_number(root, last_group_key()));
+}
+
+/// Groups are removed in the order of the root group's log, so equal counts mean the same groups.
+template <class Snapshot>
+std::uint64_t count_removed(Snapshot const& root, std::vector<group_id> const& groups) {
+    return static_cast<std::uint64_t>(
+        std::ranges::count_if(groups, [&](group_id group) { return was_removed(root, group); }));
 }
 
 /// Records for good that a lost group will never answer, and commits `transaction`, which is a new one. Commits that

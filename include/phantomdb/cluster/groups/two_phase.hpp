@@ -7,6 +7,8 @@
 /// 3. The outcome goes to the root group first. Whoever sees it in another group therefore finds it in the root too.
 /// 4. Records are kept until the session's node reports that all participants have the outcome. Without reports,
 ///    a record expires, and its group stores that. A refusal of such a commit no longer proves an abort to the client.
+/// 5. If a participant is given up, the commit aborts unless another one has applied it. The others then refuse an
+///    outcome that was decided earlier and is still in flight, so they all end alike.
 #pragma once
 
 #include <phantomdb/cluster/groups/messages.hpp>
@@ -55,15 +57,16 @@ private:
         outcome decided;  // Every participant that is still prepared must apply this.
         // If this is false, the commit may have been made in a group whose record has expired or was lost.
         bool is_certain = true;
+        std::uint64_t losses = 0;  // So many participants were known to be given up.
     };
 
     /// Throws 57P03 if the participants that answer cannot tell.
     resolution find_outcome(commit_id id, std::vector<group_id> const& participants);
     /// Throws 57P03 unless all participants have applied the outcome.
-    void announce(commit_id id, std::vector<group_id> const& participants, outcome decided,
+    void announce(commit_id id, std::vector<group_id> const& participants, resolution const& result,
                   std::optional<milliseconds> patience = {});
     std::shared_ptr<delivery> deliver(commit_id id, std::vector<group_id> const& participants,
-                                      std::optional<outcome> known);
+                                      std::optional<resolution> known);
     bool is_abandoned(commit_id id, commit_record const& record);
 
     group_node& node_;

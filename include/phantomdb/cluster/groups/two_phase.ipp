@@ -41,16 +41,19 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     auto const failure = std::ranges::find_if(failures, [](std::exception_ptr const& one) { return one != nullptr; });
     // Leaders of earlier releases do not store that a record has expired. Distrusting a late abort narrows that gap.
     auto const is_late = [&] { return node_.around().now() - begun > node_.limits().abandon_after / 2; };
+    std::uint64_t losses = 0;
     std::optional<outcome> decided;
     try {
         bool const has_all_votes = failure == failures.end() && !is_late();
         resolution const result = has_all_votes ? resolution{std::ranges::max(votes)} : find_outcome(id, participants);
         if (result.is_certain) decided.emplace(result.decided);
+        losses = result.losses;
     } catch (std::exception const&) {
         decided.reset();
     }
     if (decided && !decided->has_value() && is_late()) decided.reset();
-    auto const progress = deliver(id, participants, decided);
+    auto const progress =
+        deliver(id, participants, decided ? std::optional(resolution{*decided, true, losses}) : std::nullopt);
     if (!decided) throw coordinator::unknown_error("Check phantom.transaction_status before you run it again.");
 
     if (*decided) node_.time().raise(**decided);
@@ -66,7 +69,7 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
 
 std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_id id,
                                                                         std::vector<group_id> const& participants,
-                                                                        std::optional<outcome> known) {
+                                                                        std::optional<resolution> known) {
     auto const progress = std::make_shared<delivery>();
     auto keep_trying = [this, id, participants, known]() mutable {
         auto const is_given_up = [&](group_id group) { return was_removed(node_.root().shard().stored(), group); };
@@ -74,10 +77,10 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
             try {
                 // If a participant is given up before any other has the outcome, recovery aborts the commit. So each
                 // retry first looks for that, and then sends the outcome only once.
-                bool const may_change = patience && (!known || *known);  // An abort is final.
+                bool const may_change = patience && (!known || known->decided);  // An abort is final.
                 if (may_change) node_.root().catch_up();
                 if (may_change && std::ranges::any_of(participants, is_given_up)) known.reset();
-                if (!known) known.emplace(find_outcome(id, participants).decided);
+                if (!known) known = find_outcome(id, participants);
                 return announce(id, participants, *known, patience);
             } catch (error const&) {
                 patience = milliseconds(0);  // A participant has no leader, or no disk space.
@@ -102,21 +105,23 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
 two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants) {
     std::string const request = codec::pack(record_request{id, participants, true});
     std::vector<commit_record> records(participants.size());
-    std::atomic<bool> lacks_group = false;
+    storage::database_snapshot const root = node_.root().shard().stored();
+    std::uint64_t const losses = count_removed(root, participants);
+    bool const lacks_group = losses > 0;
+    auto const kind = lacks_group ? group_request_kind::record_after_loss : group_request_kind::record;
     node_.in_parallel(participants.size(), [&](std::size_t i) {
         try {
-            if (was_removed(node_.root().shard().stored(), participants[i])) {
-                lacks_group = true;
+            if (was_removed(root, participants[i])) {
                 records[i].state = commit_state::prepared;
                 return;
             }
-            records[i] = codec::unpack<commit_record>(node_.ask(participants[i], group_request_kind::record, request));
+            records[i] = codec::unpack<commit_record>(node_.ask(participants[i], kind, request));
         } catch (std::exception const&) {
             records[i].state = commit_state::absent;
         }
     });
     auto const with = [&](commit_state state) { return std::ranges::find(records, state, &commit_record::state); };
-    if (auto const record = with(commit_state::committed); record != records.end()) return {record->time};
+    if (auto const record = with(commit_state::committed); record != records.end()) return {record->time, true, losses};
     auto const proves_abort = [](commit_record const& record) {
         return record.state == commit_state::aborted && record.time != commit_record::after_expiry;
     };
@@ -130,21 +135,24 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
     return {std::ranges::max(records, {}, &commit_record::time).time};
 }
 
-void two_phase_commits::announce(commit_id id, std::vector<group_id> const& participants, outcome decided,
+void two_phase_commits::announce(commit_id id, std::vector<group_id> const& participants, resolution const& result,
                                  std::optional<milliseconds> patience) {
-    std::string const request = codec::pack(outcome_request{id, decided});
+    outcome const& decided = result.decided;
+    outcome_request const message{id, decided};
+    auto const kind = result.losses > 0 ? group_request_kind::outcome_after_loss : group_request_kind::outcome;
+    std::string const request =
+        result.losses > 0 ? codec::pack(std::pair(message, result.losses)) : codec::pack(message);
     std::span<group_id const> others = participants;
     std::optional<storage::lsn_type> root_position;
     if (decided && others.front() == root_group) {
-        root_position = codec::unpack<storage::lsn_type>(
-            node_.ask(root_group, group_request_kind::outcome, request, nullptr, patience));
+        root_position = codec::unpack<storage::lsn_type>(node_.ask(root_group, kind, request, nullptr, patience));
         others = others.subspan(1);
     }
     std::vector<char> is_applied(others.size());
     node_.in_parallel(others.size(), [&](std::size_t i) {
         try {
             if (!was_removed(node_.root().shard().stored(), others[i]))
-                node_.ask(others[i], group_request_kind::outcome, request, nullptr, patience);
+                node_.ask(others[i], kind, request, nullptr, patience);
             is_applied[i] = 1;
         } catch (std::exception const&) {
             is_applied[i] = 0;
@@ -178,7 +186,7 @@ void two_phase_commits::tick() {
             };
             auto const recover = [this, commit, end] {
                 try {
-                    announce(commit->id, commit->participants, find_outcome(commit->id, commit->participants).decided);
+                    announce(commit->id, commit->participants, find_outcome(commit->id, commit->participants));
                     ++node_.counters().recovered_commits;
                 } catch (std::exception const&) {
                     return end();  // The next tick tries again.
