@@ -18,6 +18,7 @@
 #include <phantomdb/cluster/callee.ipp>
 #include <phantomdb/cluster/caller.ipp>
 #include <phantomdb/cluster/groups/change_watch.ipp>
+#include <phantomdb/cluster/groups/commit_trace.ipp>
 #include <phantomdb/cluster/groups/deadlocks.ipp>
 #include <phantomdb/cluster/groups/divided_commit.ipp>
 #include <phantomdb/cluster/groups/everywhere_tables.ipp>
@@ -496,6 +497,7 @@
 #include <phantomdb/sql/shards/group_commands.ipp>
 #include <phantomdb/sql/shards/group_placer.ipp>
 #include <phantomdb/sql/shards/group_places.ipp>
+#include <phantomdb/sql/shards/group_rebuild.ipp>
 #include <phantomdb/sql/shards/group_requests.ipp>
 #include <phantomdb/sql/shards/legacy/conversion.ipp>
 #include <phantomdb/sql/shards/node_questions.ipp>

@@ -102,6 +102,9 @@ public:
             case function_id::split_at_key:
             case function_id::move_shard:
             case function_id::unpin_shard:
+            case function_id::rebuild_plan:
+            case function_id::rebuild_groups:
+            case function_id::rebuild_groups_without:
             case function_id::reset_lost_shard:
             case function_id::shard_of_key:
                 throw error(errc::object_not_in_prerequisite_state, "this program is not a node of a cluster");

@@ -142,6 +142,9 @@
     X(shard_of_key, "phantom.shard_of", (regclass, any), int8, variadic | volatile_)           \
     X(move_shard, "phantom.move_shard", (int8, int8, int8), void_, volatile_)                  \
     X(unpin_shard, "phantom.unpin_shard", (int8), void_, volatile_)                            \
+    X(rebuild_plan, "phantom.rebuild_plan", (), text, volatile_)                               \
+    X(rebuild_groups, "phantom.rebuild_groups", (), text, volatile_)                           \
+    X(rebuild_groups_without, "phantom.rebuild_groups", (int8), text, variadic | volatile_)    \
     X(reset_lost_shard, "phantom.reset_lost_shard", (int8), void_, volatile_)                  \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \
     X(phantomdb_backup_since, "phantomdb_backup", (text, text), int8, volatile_)               \

@@ -76,6 +76,7 @@ public:
     cluster::shard_node<mvcc::local_shard>& shards() { return calls_.shards(); }
     cluster::legacy_node<storage::database_store>& legacy_shards() { return shards().legacy(); }
     cluster::group_node& groups() { return calls_.groups(); }
+    std::mutex rebuild_mutex;  ///< The session that rebuilds Raft groups holds this.
     node_questions& questions() { return questions_; }
     group_requests& placement_demands() { return group_requests_; }
     /// Returns null unless this node archives its logs.

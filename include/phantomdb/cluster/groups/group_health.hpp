@@ -12,11 +12,21 @@
 namespace phantomdb::cluster {
 
 /// They are ordered from best to worst.
-enum class group_health : std::uint8_t { ready, surplus, copying, draining, lacks_copies, starting, unreachable, lost };
+enum class group_health : std::uint8_t {
+    ready,
+    surplus,
+    copying,
+    draining,
+    lacks_copies,
+    starting,
+    rebuilding,
+    unreachable,
+    lost
+};
 
 inline std::string_view name_of(group_health health) {
-    constexpr std::array<std::string_view, 8> names{"ready",        "surplus",  "copying",     "draining",
-                                                    "lacks copies", "starting", "unreachable", "lost"};
+    constexpr std::array<std::string_view, 9> names{"ready",    "surplus",    "copying",     "draining", "lacks copies",
+                                                    "starting", "rebuilding", "unreachable", "lost"};
     return names.at(static_cast<std::size_t>(health));
 }
 
@@ -30,8 +40,8 @@ inline std::set<raft::node_id> holding_nodes(group_record const& record, group_f
     return nodes;
 }
 
-/// Returns whether the group can never elect a leader again. While its members are changing, the voters are not known,
-/// so it counts as lost only if no replica is left.
+/// Returns whether the group can never elect a leader again. While its members are changing, the record does not
+/// have the voters, so each replica that is left must have reported too few of them.
 inline bool is_lost(group_picture const& root, group_record const& record, group_facts const& facts) {
     auto const may_return = [&](auto const& replica) {
         member_picture const* const member = root.find(replica.second);
@@ -43,12 +53,24 @@ inline bool is_lost(group_picture const& root, group_record const& record, group
                ((member != nullptr && member->is_heard) || std::ranges::any_of(root.members, may_have_it));
     };
     auto const left = static_cast<std::size_t>(std::ranges::count_if(record.replicas, may_return));
-    return record.has_leaving_members() ? left == 0 : 2 * left <= record.voters.size();
+    if (!record.has_leaving_members()) return 2 * left <= record.voters.size();
+    auto const may_be_elected = [&](auto const& candidate) {
+        if (!may_return(candidate)) return false;
+        auto const known = facts.known_voters.find(candidate.first);
+        if (known == facts.known_voters.end()) return true;
+        auto const may_vote = [&](auto const& replica) {
+            return known->second.contains(replica.first) && may_return(replica);
+        };
+        return 2 * std::ranges::count_if(record.replicas, may_vote) > std::ssize(known->second);
+    };
+    return std::ranges::none_of(record.replicas, may_be_elected);
 }
 
 /// `root` is the root group as one node sees it.
 inline group_health health_of(group_picture const& root, group_record const& record, group_facts const& facts) {
     if (!record.is_ready) return group_health::starting;
+    if (facts.rebuilt_from != raft::nobody && (facts.has_leader || facts.known_voters.contains(facts.rebuilt_from)))
+        return group_health::rebuilding;
     if (!facts.has_leader) return is_lost(root, record, facts) ? group_health::lost : group_health::unreachable;
     auto const stays = [&](member_picture const& member) { return !member.is_overdue && !root.drains(member); };
     auto const staying = static_cast<std::size_t>(std::ranges::count_if(root.members, stays));

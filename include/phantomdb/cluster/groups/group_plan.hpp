@@ -59,6 +59,9 @@ struct group_facts {
     /// The nodes of these replicas have returned with a new ID, and have reported that they lack them.
     std::set<raft::node_id> missing{};
     std::set<raft::node_id> retained{};  ///< These stay after they have left the group, because snapshots read them.
+    /// Maps each replica that has reported to the voters that it knows.
+    std::map<raft::node_id, std::set<raft::node_id>> known_voters{};
+    raft::node_id rebuilt_from = raft::nobody;  ///< This replica is the survivor of an unfinished rebuild.
 
     friend bool operator==(group_facts const&, group_facts const&) = default;
 };

@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/group_transport.hpp>
 #include <phantomdb/cluster/groups/membership_steps.hpp>
+#include <phantomdb/cluster/groups/replica_fence.hpp>
 #include <phantomdb/cluster/groups/replica_report.hpp>
 #include <phantomdb/cluster/replica_role.hpp>
 
@@ -34,9 +35,11 @@ public:
 
     /// Takes a new record. It has all changes that were acknowledged before `current_at`.
     void follow(group_record const& record, clock::time_point current_at);
+    /// Takes the group's last rebuild, as of `current_at`. The first call precedes the start of the replica.
+    void follow_rebuild(std::optional<rebuild_record> const& rebuild, clock::time_point current_at);
     /// Fills in what Raft knows. The replica must have started.
     void describe(replica_report& report) const;
-    /// Returns the node of a Raft ID, or nobody if it is not known.
+    /// Returns the node of a Raft ID, or nobody if it is unknown or fenced.
     node_id node_of(node_id member) const;
 
     group_id group() const override { return self_.group; }
@@ -74,6 +77,7 @@ private:
 
     // These need the replica's lock.
     clock::duration election_timeout() const;
+    void update_fence();
     void campaign_if_preferred();
     void sample_log(clock::time_point now);
     std::vector<member_progress> progress() const;
@@ -90,6 +94,7 @@ private:
     mutable std::mutex nodes_mutex_;
     /// Maps Raft IDs to nodes. It also learns from frames, because the leader may be newer than this node's map.
     std::map<node_id, node_id> nodes_;
+    replica_fence fence_;  // `nodes_mutex_` guards the fence too.
 
     // The replica's lock guards the rest.
     group_record record_;

@@ -28,6 +28,12 @@ void group_role::follow(group_record const& record, clock::time_point current_at
     record_current_at_ = current_at;
 }
 
+void group_role::follow_rebuild(std::optional<rebuild_record> const& rebuild, clock::time_point current_at) {
+    std::lock_guard const hold(nodes_mutex_);
+    fence_.follow(rebuild, current_at);
+    PHANTOMDB_ASSERT(!fence_.is_fenced(self_.id));
+}
+
 void group_role::prepare(replica_log& log) {
     if (!log.empty()) return;
     if (self_.has_run) {
@@ -58,7 +64,7 @@ void group_role::disconnect() {
 node_id group_role::node_of(node_id member) const {
     std::lock_guard const hold(nodes_mutex_);
     auto const known = nodes_.find(member);
-    return known != nodes_.end() ? known->second : raft::nobody;
+    return known != nodes_.end() && !fence_.is_fenced(member) ? known->second : raft::nobody;
 }
 
 template <class Body>
@@ -70,9 +76,14 @@ group_frame<Body> group_role::wrap(Body body) const {
 template <class Body>
 void group_role::unwrap(group_frame<Body> wrapped) {
     if (wrapped.body.to != self_.id) return;  // It is for an earlier or a later replica on this node.
-    if (number_of(wrapped.body.from) == number_of(wrapped.from)) {
+    {
         std::lock_guard const hold(nodes_mutex_);
-        nodes_.try_emplace(wrapped.body.from, wrapped.from);
+        if (fence_.is_fenced(wrapped.body.from)) return;
+        if constexpr (std::is_same_v<Body, raft::message>) {
+            if (!fence_.admits(wrapped.body, clock::now(), election_timeout())) return;
+        }
+        if (number_of(wrapped.body.from) == number_of(wrapped.from))
+            nodes_.try_emplace(wrapped.body.from, wrapped.from);
     }
     replica_->receive(std::move(wrapped.body));
 }
@@ -103,7 +114,24 @@ group_role::clock::duration group_role::election_timeout() const {
     return replica_->options.election_ticks * replica_->options.tick;
 }
 
+void group_role::update_fence() {
+    auto const& core = replica_->core();
+    raft::node_set const members = core.members().everyone();
+    std::set<node_id> peers(members.begin(), members.end());
+    for (auto const& [id, node] : record_.replicas) {
+        if (!record_.retired.contains(id)) peers.insert(id);
+    }
+    peers.erase(self_.id);
+    std::unique_lock hold(nodes_mutex_);
+    fence_.set_peers(peers);
+    std::optional<rebuild_record> const rebuild = fence_.rebuild();
+    hold.unlock();
+    if (auto append = rebuild ? next_forced_append(core, replica_->member().applied(), *rebuild) : std::nullopt)
+        replica_->member().step(*std::move(append));
+}
+
 void group_role::look_after_members(std::unique_lock<std::mutex>&) {
+    update_fence();
     replica_->go_on_with_hand_over();
     if (replica_->core().role() != raft::role::leader) return campaign_if_preferred();
     auto const now = clock::now();
@@ -219,6 +247,8 @@ void group_role::describe(replica_report& report) const {
     report.term = local.term;
     report.leader = core.leader();
     report.applied = local.applied;
+    if (std::lock_guard const fence_hold(nodes_mutex_); !report.is_lost)
+        report.log = {core.log().last(), fence_.rebuild() ? fence_.rebuild()->term : 0};
     report.log_bytes = local.log_bytes;
     for (node_id const member : core.members().everyone()) {
         report.members.insert(member);

@@ -64,9 +64,13 @@ private:
 
     void judge_health(std::string_view goal) {
         object(goal, "Too many replicas are lost in", groups_with(group_health::lost),
-               "Restore a backup, or go on without these rows: phantom.reset_lost_shard.");
-        object(goal, "There is no leader of", groups_with(group_health::unreachable),
-               "Bring back the nodes that phantom.groups names.");
+               "phantom.rebuild_plan() shows whether a replica has survived. Otherwise restore a backup, or go on "
+               "without these rows: phantom.reset_lost_shard.");
+        object(goal, "The rebuild is unfinished in", groups_with(group_health::rebuilding),
+               "Call phantom.rebuild_groups again if it was interrupted.");
+        object(
+            goal, "There is no leader of", groups_with(group_health::unreachable),
+            "Bring back the nodes that phantom.groups names. If they are gone for good, see phantom.rebuild_plan().");
         object(goal, "There are too few replicas of", groups_with(group_health::lacks_copies),
                "Bring back the nodes that are down. Otherwise others take their replicas after replace_after.");
     }

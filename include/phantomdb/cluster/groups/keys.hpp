@@ -27,6 +27,7 @@
 ///     18 · 'u' · u32 object                      the object is not placed while it is shared
 ///
 /// Numbers are big-endian. Backups use 18 · 'a' and 18 · 's' (single_store.hpp), and a restore uses 18 · 'h'.
+/// rebuild_record.hpp has more keys below 18 · 'n'.
 #pragma once
 
 #include <phantomdb/cluster/groups/group_id.hpp>

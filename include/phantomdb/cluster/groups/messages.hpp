@@ -158,6 +158,8 @@ enum class group_request_kind : std::uint8_t {
     // These replace `record` and `outcome` once a participant has been given up (two_phase.hpp).
     record_after_loss,   ///< `record_request`; `commit_record`
     outcome_after_loss,  ///< `outcome_request`, and the number of participants that are given up; as for `outcome`
+
+    trace,  ///< `trace_request`; `commit_trace`. Any replica serves it.
 };
 
 struct group_request {

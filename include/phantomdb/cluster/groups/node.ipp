@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/cluster/groups/commit_trace.hpp>
 #include <phantomdb/cluster/groups/deadlocks.hpp>
 #include <phantomdb/cluster/groups/estimates.hpp>
 #include <phantomdb/cluster/groups/move_requests.hpp>
@@ -103,6 +104,9 @@ void group_node::add_handlers() {
     serve(outcome_after_loss, [](group_replica& replica, body_type body, cancel_type) {
         auto const [request, losses] = unpack<std::pair<outcome_request, std::uint64_t>>(body);
         return pack(replica.apply_outcome(request, losses));
+    });
+    serve(trace, [](group_replica& replica, body_type body, cancel_type) {
+        return pack(trace_commits(replica, unpack<trace_request>(body)));
     });
     serve(mark, [](group_replica& replica, body_type body, cancel_type) {
         auto const request = unpack<mark_request>(body);

@@ -9,6 +9,8 @@
 /// 3. A replica of the roster whose files are missing or damaged is *lost*. It never runs again under that Raft ID.
 /// 4. A replica that the map no longer lists is stopped and leaves the roster. Its files go once nothing reads them.
 ///    On a node that archives, it first runs on until the archive has its entries, because new replicas may lack them.
+/// 5. A replica that a rebuild has fenced does not run, and counts as lost. Its files may have commits that the group
+///    now lacks, so they move to fenced-GROUP-SERIAL/ instead of being deleted.
 #pragma once
 
 #include <phantomdb/cluster/groups/replica_report.hpp>

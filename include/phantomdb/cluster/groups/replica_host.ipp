@@ -56,6 +56,7 @@ public:
             report.group = group;
             report.id = local.id;
             report.is_lost = local.running == nullptr;
+            report.log.last = local.fenced_log_end.value_or(raft::entry_id());
             if (report.is_lost) continue;
             local.running->role().describe(report);
             mvcc::shard_statistics const counted = local.running->shard()->statistics();
@@ -104,6 +105,7 @@ private:
     struct local_replica {
         node_id id = raft::nobody;
         std::unique_ptr<hosted_replica> running;  // It is null if the replica is lost.
+        std::optional<raft::entry_id> fenced_log_end{};
     };
 
     static std::uint64_t used_bytes(storage::store_statistics const& store) {
@@ -151,12 +153,16 @@ private:
             record(roster_);
             has_groups_ = true;
         }
-        if (!current_at_) open_listed(*map);  // Replicas of the roster need not wait for the root.
-        if (needs_read || !current_at_) read_root();
+        if (!current_at_)
+            open_listed(*map);  // Replicas of the roster need not wait for the root.
+                                // The regular reads renew the leases of the replicas (replica_fence.hpp).
+        auto const is_read_due = [&] { return !current_at_ || clock::now() >= *current_at_ + upkeep_interval; };
+        if (needs_read || is_read_due()) read_root();
         if (!current_at_) return false;
         map = node_.map();
+        follow_rebuilds();
         close_unlisted(*map);
-        bool const is_done = open_listed(*map);
+        bool const is_done = open_listed(*map) && !is_read_due();
         for (auto const& [group, local] : replicas_) {
             if (local.running == nullptr || !map->groups().contains(group)) continue;
             local.running->role().follow(map->groups().at(group), *current_at_);
@@ -181,6 +187,54 @@ private:
         roster_ = std::move(roster);
     }
 
+    // ---- fencing ----
+
+    bool is_fenced(group_id group, node_id id) const {
+        auto const rebuild = find_rebuild(root_store_.stored(), group);
+        return rebuild && rebuild->fences(id);
+    }
+
+    /// A later rebuild may choose a fenced replica as its survivor. `open_listed` then opens that replica again.
+    void follow_rebuilds() {
+        for (auto next = replicas_.begin(); next != replicas_.end();) {
+            auto const& [group, local] = *next++;
+            auto const rebuild = find_rebuild(root_store_.stored(), group);
+            bool const must_be_fenced = rebuild && rebuild->fences(local.id);
+            if (local.running == nullptr) {
+                if (local.fenced_log_end && !must_be_fenced) close(group);
+            } else if (must_be_fenced) {
+                fence(group);
+            } else {
+                local.running->role().follow_rebuild(rebuild, *current_at_);
+            }
+        }
+    }
+
+    void fence(group_id group) {
+        replica_report report;
+        report.id = replicas_.at(group).id;
+        replicas_.at(group).running->role().describe(report);
+        close(group);
+        std::lock_guard const hold(mutex_);
+        replicas_.emplace(group, local_replica{report.id, nullptr, report.log.last});
+    }
+
+    raft::entry_id read_log_end(group_id group, node_id id) const {
+        std::filesystem::path const directory = directory_of(group, id) / "raft";
+        if (!std::filesystem::exists(directory)) return {};
+        replica_log const log(root_store_.environment(), directory.string(), root_.options().log, 1 << 20);
+        return {log.term(log.last_index()).value_or(0), log.last_index()};
+    }
+
+    void set_aside(group_id group, node_id id) {
+        if (!std::filesystem::exists(directory_of(group, id))) return;
+        auto const target =
+            folder_.parent_path() / ("fenced-" + std::to_string(group) + '-' + std::to_string(id >> 32));
+        std::filesystem::rename(directory_of(group, id), target);
+        root_store_.environment().sync_directory(folder_.parent_path().string());
+        report_once(group, "the group was rebuilt without this replica, whose files are now in " + target.string());
+    }
+
     // ---- opening ----
 
     /// Returns whether no replica failed to open for a reason that may pass.
@@ -201,7 +255,9 @@ private:
             try {
                 if (was_removed(root_store_.stored(), group))
                     throw error(errc::data_corrupted, "its group was given up");
-                local.running = open({group, id, has_run}, map.groups().at(group), listed.size());
+                auto const rebuild = find_rebuild(root_store_.stored(), group);
+                if (rebuild && rebuild->fences(id)) local.fenced_log_end = read_log_end(group, id);
+                else local.running = open({group, id, has_run}, map.groups().at(group), rebuild, listed.size());
                 last_trouble_.erase(group);
             } catch (error const& failure) {
                 std::string const why = failure.message + (failure.detail.empty() ? "" : ": " + failure.detail);
@@ -224,7 +280,7 @@ private:
     }
 
     std::unique_ptr<hosted_replica> open(group_role::identity self, group_record const& record_of_group,
-                                         std::size_t local_groups) {
+                                         std::optional<rebuild_record> const& rebuild, std::size_t local_groups) {
         std::filesystem::path const directory = directory_of(self.group, self.id);
         if (self.has_run && !std::filesystem::exists(directory / "raft"))
             throw error(errc::data_corrupted, "directory \"" + (directory / "raft").string() + "\" is missing");
@@ -239,6 +295,7 @@ private:
             std::max<std::uint64_t>(options.buffer_bytes / std::max<std::size_t>(local_groups, 4), 1 << 20);
         auto role = std::make_unique<group_role>(root_.groups(), self, record_of_group,
                                                  [signal = signal_] { signal->raise(&requests::needs_read); });
+        role->follow_rebuild(rebuild, current_at_.value_or(clock::time_point::min()));
         auto opened = std::make_unique<hosted_replica>(node_, options, std::move(role), shard_options_of(self.group));
         auto roster = roster_;
         roster[self.group] = self.id;
@@ -282,6 +339,9 @@ private:
         auto const is_closed = [&](auto const& entry) {
             return is_unlisted(entry.first, entry.second) && !replicas_.contains(entry.first);
         };
+        for (auto const& entry : roster) {
+            if (is_closed(entry) && is_fenced(entry.first, entry.second)) set_aside(entry.first, entry.second);
+        }
         if (std::erase_if(roster, is_closed) > 0) record(std::move(roster));
     }
 

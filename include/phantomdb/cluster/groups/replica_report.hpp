@@ -10,6 +10,18 @@
 
 namespace phantomdb::cluster {
 
+/// A rebuild chooses its survivor by these.
+struct log_report {
+    raft::entry_id last{};  ///< A fenced replica has a last entry too, but a damaged one has none.
+    raft::term_number rebuild_term =
+        0;  ///< The replica no longer answers those that the rebuild of this term has fenced.
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & last.term & last.index & rebuild_term;
+    }
+};
+
 /// All IDs are Raft IDs of the group.
 struct replica_report {
     group_id group = root_group;
@@ -31,6 +43,7 @@ struct replica_report {
     std::uint64_t log_bytes = 0;    ///< These were written to the log since the replica was opened.
     std::uint64_t store_bytes = 0;  ///< The store uses these in its files.
     std::uint64_t commits = 0;      ///< This replica has made them as the leader since it was opened.
+    log_report log{};  ///< Earlier releases cannot read this part, so it travels separately and only on request.
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {

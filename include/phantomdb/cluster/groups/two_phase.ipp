@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/node.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/two_phase.hpp>
 #include <phantomdb/codec/archive.hpp>
@@ -122,6 +123,14 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
     });
     auto const with = [&](commit_state state) { return std::ranges::find(records, state, &commit_record::state); };
     if (auto const record = with(commit_state::committed); record != records.end()) return {record->time, true, losses};
+    // A rebuilt group may lack the outcome of a commit whose records the other participants have deleted.
+    if (std::ranges::any_of(participants,
+                            [&](group_id group) { return find_unfinished_rebuild(root, group).has_value(); })) {
+        node_.root().catch_up();
+        if (group_time const time =
+                stored_number(node_.root().shard().stored(), recovered_outcome_prefix() + id.bytes()))
+            return {time, true, losses};
+    }
     auto const proves_abort = [](commit_record const& record) {
         return record.state == commit_state::aborted && record.time != commit_record::after_expiry;
     };

@@ -80,6 +80,9 @@ protected:
                                                           function_id::split_at_key,
                                                           function_id::move_shard,
                                                           function_id::unpin_shard,
+                                                          function_id::rebuild_plan,
+                                                          function_id::rebuild_groups,
+                                                          function_id::rebuild_groups_without,
                                                           function_id::reset_lost_shard};
 
     /// For functions that PostgreSQL lets nobody call but superusers, and whom they let.

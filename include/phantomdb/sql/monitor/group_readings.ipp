@@ -27,7 +27,7 @@ group_readings::group_readings(instance::shared_state& shared, cluster::replica_
     auto const facts = group_survey::facts_of(node, *map, {{node.self(), replicas}});
     for (auto const& [group, record] : map->groups()) {
         cluster::group_health const health = cluster::health_of(root.picture, record, facts.at(group));
-        if (health == cluster::group_health::unreachable) without_leader.push_back(group);
+        if (health >= cluster::group_health::rebuilding && !facts.at(group).has_leader) without_leader.push_back(group);
         if (!facts.at(group).lost.empty() || (root.takes_writes && health == cluster::group_health::lacks_copies))
             lacking_replicas.push_back(group);
     }

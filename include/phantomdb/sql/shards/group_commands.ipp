@@ -90,6 +90,18 @@ bool can_spare_node(cluster::group_picture const& root, cluster::group_record co
     return 2 * static_cast<std::size_t>(remaining) > facts.actual->voters.size();
 }
 
+void require_no_survivor(group_survey const& survey, cluster::group_id group) {
+    cluster::group_facts const& facts = survey.facts.at(group);
+    for (auto const& [id, voters] : facts.known_voters) {
+        if (voters.empty() || facts.lost.contains(id) || !survey.map->groups().at(group).replicas.contains(id) ||
+            survey.map->groups().at(group).retired.contains(id))
+            continue;
+        throw group_refusal("the reset would delete the replica of Raft group " + std::to_string(group) +
+                                " that has survived on " + node_called(cluster::number_of(id)),
+                            "phantom.rebuild_plan() shows how to keep its rows.");
+    }
+}
+
 /// A transaction that is prepared in several groups prevents the removal of any group until a client finishes it.
 void require_no_prepared_groups(name_context& session) {
     session.shared.replicated->groups().root().catch_up();
@@ -205,6 +217,7 @@ void reset_lost_group_shard(session_core& session, std::uint64_t number) {
         cluster::health_of(session.shared.replica->status().picture, survey.map->groups().at(group),
                            survey.facts.at(group)) != cluster::group_health::lost)
         throw error(errc::object_not_in_prerequisite_state, "shard " + std::to_string(number) + " is not lost");
+    require_no_survivor(survey, group);
     cluster::give_up_group(session.begin_apart(), group);
     require_no_prepared_groups(session);
     group_map_edit const edit(session, true);
@@ -258,11 +271,13 @@ void release_group_replicas(session_context& session, raft::node_id number, bool
                     std::to_string(number) + ", true) does not wait for them.");
         }
         if (is_late || (!survey.facts.at(needy->first).has_leader && waited > election)) {
-            std::string const hint = is_running ? "Call phantom.drain_node, and wait until phantom.groups does not "
-                                                  "name the node any more."
-                                                : "Start the nodes that are down. If they are gone for good, "
-                                                  "phantom.remove_node(" +
-                                                      std::to_string(number) + ", true) accepts the loss of its rows.";
+            std::string const hint =
+                is_running ? "Call phantom.drain_node, and wait until phantom.groups does not "
+                             "name the node any more."
+                           : "Start the nodes that are down. If they are gone for good, "
+                             "phantom.remove_node(" +
+                                 std::to_string(number) +
+                                 ", true) removes it all the same, and phantom.rebuild_plan() shows what can be saved.";
             throw group_refusal("without " + node_called(number) + ", Raft group " + std::to_string(needy->first) +
                                     " would have no majority",
                                 hint);

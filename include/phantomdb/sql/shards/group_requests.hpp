@@ -52,8 +52,9 @@ private:
 /// The reports of the nodes that have answered, by node.
 using replica_reports = std::map<raft::node_id, std::vector<cluster::replica_report>>;
 
-/// Asks the nodes that are reachable. It waits for at most a second.
-replica_reports gather_replica_reports(instance::shared_state& node);
+/// Asks the nodes that are reachable. It waits for at most a second. `with_logs` fills in `replica_report::log`, and
+/// leaves out the nodes of earlier releases.
+replica_reports gather_replica_reports(instance::shared_state& node, bool with_logs = false);
 /// Returns null unless the group's leader in the latest reported term has answered.
 cluster::replica_report const* leader_report(replica_reports const& reports, cluster::group_id group);
 

@@ -15,11 +15,21 @@ namespace {
 
 /// A demand follows the mark. The answer always has the node's replicas.
 constexpr std::string_view group_question_mark = "ask grps";
+constexpr std::string_view log_question_mark = "ask logs";
+using reports_with_logs = std::vector<std::pair<cluster::replica_report, cluster::log_report>>;
 
 cluster::pending_call ask_about_groups(instance::shared_state& node, raft::node_id other,
-                                       placement_demand const& demand) {
+                                       placement_demand const& demand, std::string_view mark = group_question_mark) {
     constexpr std::chrono::seconds patience{1};
-    return node.replicated->shards().ask_node(other, std::string(group_question_mark) + codec::pack(demand), patience);
+    return node.replicated->shards().ask_node(other, std::string(mark) + codec::pack(demand), patience);
+}
+
+std::vector<cluster::replica_report> unpack_reports(std::string_view answer, bool with_logs) {
+    if (!with_logs) return codec::unpack<std::vector<cluster::replica_report>>(answer);
+    std::vector<cluster::replica_report> reports;
+    for (auto& [report, log] : codec::unpack<reports_with_logs>(answer))
+        reports.emplace_back(std::move(report)).log = log;
+    return reports;
 }
 
 std::optional<std::string> await_group_answer(cluster::pending_call& call) {
@@ -34,11 +44,16 @@ std::optional<std::string> await_group_answer(cluster::pending_call& call) {
 
 }  // namespace
 
-bool group_requests::recognizes(std::string_view question) { return question.starts_with(group_question_mark); }
+bool group_requests::recognizes(std::string_view question) {
+    return question.starts_with(group_question_mark) || question.starts_with(log_question_mark);
+}
 
 std::string group_requests::answer(std::string_view question, std::vector<cluster::replica_report> const& replicas) {
     add(codec::unpack<placement_demand>(question.substr(group_question_mark.size())));
-    return codec::pack(replicas);
+    if (question.starts_with(group_question_mark)) return codec::pack(replicas);
+    reports_with_logs reports;
+    for (cluster::replica_report const& report : replicas) reports.emplace_back(report, report.log);
+    return codec::pack(reports);
 }
 
 void group_requests::add(placement_demand const& demand) {
@@ -60,17 +75,17 @@ placement_demand group_requests::take() {
     return demand;
 }
 
-replica_reports gather_replica_reports(instance::shared_state& node) {
+replica_reports gather_replica_reports(instance::shared_state& node, bool with_logs) {
     cluster::replica_status const status = node.replica->status();
     replica_reports reports{{node.replica->id(), node.replicated->group_statuses()}};
     std::vector<std::pair<raft::node_id, cluster::pending_call>> calls;
     for (cluster::member_picture const& member : status.picture.members) {
         if (member.is_heard && member.node != node.replica->id())
-            calls.emplace_back(member.node, ask_about_groups(node, member.node, {}));
+            calls.emplace_back(member.node, ask_about_groups(node, member.node, {},
+                                                             with_logs ? log_question_mark : group_question_mark));
     }
     for (auto& [other, call] : calls) {
-        if (auto const answer = await_group_answer(call))
-            reports[other] = codec::unpack<std::vector<cluster::replica_report>>(*answer);
+        if (auto const answer = await_group_answer(call)) reports[other] = unpack_reports(*answer, with_logs);
     }
     return reports;
 }

@@ -147,6 +147,7 @@ private:
             case group_health::draining: return shard_health::draining;
             case group_health::lacks_copies: return shard_health::lacks_copies;
             case group_health::starting:
+            case group_health::rebuilding:
             case group_health::unreachable: return shard_health::unreachable;
             case group_health::lost: break;
         }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/group_health.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/group_requests.hpp>
@@ -32,6 +33,7 @@ struct group_survey {
             hosts[cluster::number_of(host)] = host;
             for (cluster::replica_report const& report : replicas) {
                 if (report.is_lost) facts[report.group].lost.insert(report.id);
+                else if (report.term != 0) facts[report.group].known_voters[report.id] = report.voters;
             }
         }
         for (auto const& [group, record] : map.groups()) {
@@ -46,6 +48,8 @@ struct group_survey {
                     facts[group].missing.insert(id);
                 if (is_given_up) facts[group].lost.insert(id);
             }
+            if (auto const rebuild = cluster::find_unfinished_rebuild(groups.root().shard().stored(), group))
+                facts[group].rebuilt_from = rebuild->survivor;
             facts[group].has_leader = !is_given_up && groups.has_leader(group);
             if (facts[group].has_leader) facts[group].leader = groups.leader_of(group);
             cluster::replica_report const* const leader = leader_report(reports, group);

@@ -21,6 +21,7 @@
 #include <phantomdb/sql/shards/cluster_goals.hpp>
 #include <phantomdb/sql/shards/cluster_starter.hpp>
 #include <phantomdb/sql/shards/commands.hpp>
+#include <phantomdb/sql/shards/group_rebuild.hpp>
 #include <phantomdb/sql/system/password_hashes.hpp>
 #include <phantomdb/sql/system/security_functions.hpp>
 #include <phantomdb/sql/system/session_information.hpp>
@@ -217,6 +218,11 @@ public:
                 return require_cluster("move shards"), move_shard(session_, shard(0), node(1), node(2)), made("");
             case function_id::unpin_shard:
                 return require_cluster("move shards"), unpin_shard(session_, shard(0)), made("");
+            case function_id::rebuild_plan:
+                return require_cluster("rebuild Raft groups"), made(describe_rebuild(session_));
+            case function_id::rebuild_groups:
+            case function_id::rebuild_groups_without:
+                return require_cluster("rebuild Raft groups"), made(rebuild_groups(session_, all_nodes()));
             case function_id::reset_lost_shard:
                 return require_cluster("reset shards"), reset_lost_shard(session_, shard(0)), made("");
             default: return common_answer(which);
@@ -314,6 +320,11 @@ private:
     raft::node_id node(std::size_t i) const {
         if (integer(i) > 0) return static_cast<raft::node_id>(integer(i));
         throw error(errc::invalid_parameter_value, std::to_string(integer(i)) + " is not the number of a node");
+    }
+    std::set<raft::node_id> all_nodes() const {
+        std::set<raft::node_id> nodes;
+        for (std::size_t i = 0; i < arguments_.size(); ++i) nodes.insert(node(i));
+        return nodes;
     }
     std::uint64_t shard(std::size_t i) const {
         return static_cast<std::uint64_t>(std::max<std::int64_t>(integer(i), 0));

@@ -1,0 +1,54 @@
+/// @file Finds past commits in several groups in the log of a replica.
+///
+/// A group deletes the record of a commit once all participants have applied it. If one of them then loses the end of
+/// its log, only the logs of the others still know the commit.
+#pragma once
+
+#include <phantomdb/cluster/groups/keys.hpp>
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace phantomdb::cluster {
+
+class group_replica;
+
+struct trace_request {
+    std::set<group_id> groups;  ///< A commit counts if one of these took part. Without any, the log is not read.
+    group_time from = 0, to = newest_time;
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & groups & from & to;
+    }
+};
+
+struct traced_commit {
+    group_time time = 0;
+    std::vector<group_id> participants;
+    std::vector<std::string> keys;  ///< These are the first few that it wrote in the replica's group.
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & time & participants & keys;
+    }
+};
+
+struct commit_trace {
+    group_time last_entry = 0;                  ///< The time of the last applied entry.
+    group_time oldest_undecided = newest_time;  ///< The least vote of the commits that are still prepared.
+    group_time complete_from = 0;  ///< The log has the outcomes of all commits with this time or a later one.
+    std::map<commit_id, traced_commit> commits;
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & last_entry & oldest_undecided & complete_from & commits;
+    }
+};
+
+/// Reads all applied entries that the replica keeps. The replica need not have a leader.
+commit_trace trace_commits(group_replica const& replica, trace_request const& request);
+
+}  // namespace phantomdb::cluster

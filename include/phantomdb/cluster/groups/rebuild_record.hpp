@@ -1,0 +1,54 @@
+/// @file Defines what the root group stores about the rebuilding of a Raft group from one surviving replica.
+/// sql/shards/group_rebuild.hpp describes the steps.
+///
+///     18 · 'n' · 'r' · u64 group                  →  `rebuild_record`, of the group's last rebuild
+///     18 · 'n' · 'c' · u64 process · u64 number   →  the time of a commit whose outcome a survivor may lack
+///
+/// These keys are outside the map, because an undecided commit may hold the map's lock until the group works again.
+#pragma once
+
+#include <phantomdb/cluster/groups/keys.hpp>
+#include <phantomdb/codec/archive.hpp>
+#include <phantomdb/raft/ids.hpp>
+
+#include <optional>
+#include <string>
+
+namespace phantomdb::cluster {
+
+/// The numbers are stored.
+enum class rebuild_stage : std::uint8_t { fencing, forcing, finished };
+
+struct rebuild_record {
+    rebuild_stage stage = rebuild_stage::fencing;
+    raft::node_id survivor = raft::nobody;  ///< The Raft ID of the replica whose log the group continues.
+    std::uint32_t last_replica = 0;         ///< The value of `group_record::last_replica` before the rebuild.
+    raft::term_number term = 0;             ///< The survivor changes its membership in this term.
+    group_time gap_from = 0, gap_to = 0;    ///< Commits with times in this range may be missing.
+
+    bool fences(raft::node_id id) const { return id != survivor && (id >> 32) <= last_replica; }
+
+    template <class Archive>
+    void serialize(Archive& archive, unsigned) {
+        archive & stage & survivor & last_replica & term & gap_from & gap_to;
+    }
+};
+
+inline std::string rebuild_key(group_id group) {
+    return group_key(group_key_kind::last_number) + 'r' + big_endian(group);
+}
+inline std::string recovered_outcome_prefix() { return group_key(group_key_kind::last_number) + 'c'; }
+
+template <class Snapshot>
+std::optional<rebuild_record> find_rebuild(Snapshot const& root, group_id group) {
+    auto const stored = root.get(rebuild_key(group));
+    return stored ? std::optional(codec::unpack<rebuild_record>(stored->value)) : std::nullopt;
+}
+
+template <class Snapshot>
+std::optional<rebuild_record> find_unfinished_rebuild(Snapshot const& root, group_id group) {
+    auto const record = find_rebuild(root, group);
+    return record && record->stage != rebuild_stage::finished ? record : std::nullopt;
+}
+
+}  // namespace phantomdb::cluster
