@@ -288,15 +288,19 @@ TEST_CASE("a fixed number of groups gets all tables at once, and few rows move w
     CHECK(model.map().groups_in({}, {}) == std::set{root_group});
 }
 
-TEST_CASE("size adds a group and splits shards, which merge when they are small again") {
+TEST_CASE("size adds groups and splits shards, which merge when they are small again") {
     planned_cluster model;
     model.picture.shard_size = 15'000;
     model.sample(0, model.uniform());
     model.settle();
-    CHECK(model.open_groups == 1);
+    CHECK(model.open_groups == model.picture.nodes);
     CHECK(model.map().shards().size() >= 20);
-    CHECK(model.map().group_of(row_key(events, 5)) == 1);
+    for (auto const& [group, record] : model.map().groups())
+        CHECK(std::ranges::count(model.map().shards(), group, &group_shard::group) >= 2);
+    CHECK(model.map().group_of(row_key(events, 5)) != root_group);
     model.rows.resize(10);
+    model.picture.may_merge_groups = true;
+    model.picture.recently_moved.clear();
     model.settle();
     CHECK(model.map().shards().size() == 2);
 }

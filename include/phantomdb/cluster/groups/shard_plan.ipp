@@ -12,6 +12,7 @@ namespace phantomdb::cluster {
 namespace {
 
 constexpr std::uint64_t largest_root_bytes = std::uint64_t{1} << 30, largest_group_bytes = std::uint64_t{64} << 30;
+constexpr std::uint64_t shards_per_group = 4;
 
 std::uint32_t hash_width(group_shard const& shard) { return shard.hash_to - shard.hash_from; }
 
@@ -144,6 +145,10 @@ void shard_planner::count_groups(rebalance_plan& plan) const {
         bool const is_full = open.empty() ? root_bytes_ + bytes_in(root_group) > root_limit
                                           : total > open.size() * largest_group_bytes && least > picture_.shard_size;
         if (is_full) plan.wanted_groups = open.size() + 1;
+        // Up to one group for each node, a group gets only a few shards, so that idle tables use all disks too.
+        auto const by_size = static_cast<std::size_t>(
+            std::min<std::uint64_t>(picture_.nodes, total / (shards_per_group * picture_.shard_size)));
+        if (by_size > open.size()) plan.wanted_groups = by_size;
         if (open.size() < picture_.nodes && is_busy()) plan.wanted_groups = picture_.nodes;
     }
     bool const are_measured = picture_.shard_bytes.size() == map_.shards().size();
