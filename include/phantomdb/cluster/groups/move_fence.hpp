@@ -20,9 +20,10 @@ namespace phantomdb::cluster {
 
 struct move_limits {
     using milliseconds = std::chrono::milliseconds;
-    milliseconds lock_patience{1000};  ///< A mover waits so long for a lock, and a hand-over for all its locks.
-    milliseconds marked_for{500};      ///< Shards are marked as moving for so long before a hand-over.
-    int most_attempts = 4;             ///< This applies to a hand-over, and to each commit.
+    milliseconds lock_patience{1000};     ///< A mover waits so long for a lock, and a hand-over at least so long.
+    milliseconds longest_writer{10'000};  ///< A move is postponed if an open writer does not end within this time.
+    milliseconds marked_for{500};         ///< Shards are marked as moving for so long before a hand-over.
+    int most_attempts = 4;                ///< This applies to a hand-over, and to each commit.
     std::size_t page_bytes = std::size_t{256} << 10;  ///< A commit copies or erases about this much.
     std::size_t page_keys = 256;                      ///< So many changed keys are read at once.
 };

@@ -22,6 +22,7 @@ enum class move_request_kind : std::uint8_t {
     row_locks,     ///< `ranges`, and an epoch as `id`; whether a key there may be locked
     load,          ///< nothing; `group_load`
     size,          ///< `ranges`, and as `id` the size above which middle keys are wanted; `ranges_size`
+    holders,       ///< the keys of locks, as the starts of `ranges`; the set of the transactions that hold them
 };
 
 struct move_request {

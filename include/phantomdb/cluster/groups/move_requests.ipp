@@ -45,6 +45,16 @@ bool may_have_row_locks(mvcc::lock_table const& locks, std::vector<key_range> co
            });
 }
 
+std::set<std::uint64_t> holders_of(mvcc::lock_table const& locks, std::vector<key_range> const& ranges) {
+    std::set<std::string_view> keys;
+    for (key_range const& range : ranges) keys.insert(range.first);
+    std::set<std::uint64_t> holders;
+    locks.for_each_held([&](std::uint64_t transaction, std::string_view key, mvcc::lock_mode) {
+        if (keys.contains(key)) holders.insert(transaction);
+    });
+    return holders;
+}
+
 ranges_size measure_ranges(mvcc::local_shard const& shard, move_request const& request) {
     mvcc::read_view<storage::database_store> const view(shard.with_staged(shard.stored()), {}, nullptr);
     shard_size size;
@@ -79,6 +89,9 @@ std::string serve_move_request(group_node& node, group_replica& replica, move_re
             return codec::pack(replica.require_leader() != request.id ||
                                may_have_row_locks(replica.shard().locks(), request.ranges));
         case move_request_kind::size: return codec::pack(measure_ranges(replica.shard(), request));
+        case move_request_kind::holders:
+            replica.require_leader();
+            return codec::pack(holders_of(replica.shard().locks(), request.ranges));
         case move_request_kind::load:
             replica.require_leader();
             return codec::pack(group_load{replica.load().commits.take(), replica.load().reads.take()});

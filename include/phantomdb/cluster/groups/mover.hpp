@@ -45,10 +45,12 @@ private:
     void wait_until(std::chrono::milliseconds time) const;
     void copy_and_hand_over(map_change const& change, std::set<std::uint64_t> const& shards, move_fence& fence,
                             move_copier& copier);
+    /// Waits for the transactions that write the shards now, and blocks no others. Returns how long that took.
+    std::chrono::milliseconds await_open_writers(map_change const& change, std::set<std::uint64_t> const& shards) const;
     void lock_out_writers(move_transaction& transaction, map_change const& change,
-                          std::set<std::uint64_t> const& shards) const;
+                          std::set<std::uint64_t> const& shards, std::chrono::milliseconds patience) const;
     void hand_over(map_change const& change, std::set<std::uint64_t> const& shards, move_fence const& fence,
-                   move_copier& copier) const;
+                   move_copier& copier, std::chrono::milliseconds patience) const;
 
     group_node& node_;
     move_limits const limits_;

@@ -27,6 +27,22 @@ void lock_group_map(group_node& node, move_transaction& transaction) {
     node.root().catch_up();
 }
 
+/// Returns the transactions that hold these locks, each with its group. A leader of an earlier release reports none.
+std::set<std::pair<group_id, std::uint64_t>> lock_holders(group_node& node,
+                                                          std::map<group_id, std::vector<key_range>> const& locks) {
+    std::set<std::pair<group_id, std::uint64_t>> holders;
+    for (auto const& [group, keys] : locks) {
+        try {
+            for (std::uint64_t const holder :
+                 ask_leader<std::set<std::uint64_t>>(node, group, {move_request_kind::holders, 0, 0, keys}))
+                holders.emplace(group, holder);
+        } catch (error const& failure) {
+            if (failure.code != errc::feature_not_supported) throw;
+        }
+    }
+    return holders;
+}
+
 /// Returns the shards that the change replaces, and those that an object leaves by a new rule.
 std::set<std::uint64_t> shards_to_lock(map_change const& change, group_map const& after) {
     std::set<std::uint64_t> shards;
@@ -75,9 +91,28 @@ void shard_mover::mark(std::set<std::uint64_t> const& shards, bool is_moving) co
 
 // ---- the hand-over ----
 
+std::chrono::milliseconds shard_mover::await_open_writers(map_change const& change,
+                                                          std::set<std::uint64_t> const& shards) const {
+    std::map<group_id, std::vector<key_range>> locks;
+    for (auto const& [object, rule] : change.rules) locks[root_group].emplace_back(unplaced_lock_key(object), "");
+    for (group_shard const& shard : change.base->shards()) {
+        if (shards.contains(shard.number)) locks[shard.group].emplace_back(ownership_key(shard.number), "");
+    }
+    auto const start = node_.around().now();
+    auto writers = lock_holders(node_, locks);
+    for (std::chrono::milliseconds pause{5}; !writers.empty();
+         pause = std::min(2 * pause, node_.limits().report_interval)) {
+        if (node_.around().now() - start > limits_.longest_writer) throw writers_keep_shards();
+        wait_until(node_.around().now() + pause);
+        std::erase_if(writers,
+                      [open = lock_holders(node_, locks)](auto const& writer) { return !open.contains(writer); });
+    }
+    return node_.around().now() - start;
+}
+
 void shard_mover::lock_out_writers(move_transaction& transaction, map_change const& change,
-                                   std::set<std::uint64_t> const& shards) const {
-    auto const until = node_.around().now() + limits_.lock_patience;
+                                   std::set<std::uint64_t> const& shards, std::chrono::milliseconds patience) const {
+    auto const until = node_.around().now() + patience;
     auto const limit_wait = [&] {
         auto const left = until - node_.around().now();
         if (left.count() <= 0) throw writers_keep_shards();
@@ -114,9 +149,9 @@ void shard_mover::lock_out_writers(move_transaction& transaction, map_change con
 }
 
 void shard_mover::hand_over(map_change const& change, std::set<std::uint64_t> const& shards, move_fence const& fence,
-                            move_copier& copier) const {
+                            move_copier& copier, std::chrono::milliseconds patience) const {
     move_transaction transaction(node_, limits_);
-    lock_out_writers(transaction, change, shards);
+    lock_out_writers(transaction, change, shards, patience);
     if (!copier.finish()) throw writers_keep_shards();
     for (auto const& [group, ranges] : copier.ranges_by_group()) fence.lock(transaction, group);
     lock_group_map(node_, transaction);
@@ -145,9 +180,11 @@ void shard_mover::copy_and_hand_over(map_change const& change, std::set<std::uin
     auto next_attempt = node_.around().now() + (shards.empty() ? std::chrono::milliseconds() : limits_.marked_for);
     for (int attempt = 1;; ++attempt) {
         wait_until(next_attempt);
+        // New writers queue behind the hand-over, so it begins only if the open ones end, and waits as long as they take.
+        auto const patience = limits_.lock_patience + await_open_writers(change, shards);
         copier.catch_up();
         try {
-            return hand_over(change, shards, fence, copier);
+            return hand_over(change, shards, fence, copier, patience);
         } catch (error const& failure) {
             if (!is_passing_failure(failure) || attempt >= limits_.most_attempts) throw;
         }
@@ -165,6 +202,7 @@ void shard_mover::apply(map_change change) {
     auto const after = map_after(*change.base, writes);
     std::set<std::uint64_t> const shards = shards_to_lock(change, *after);
 
+    await_open_writers(change, shards);  // Otherwise each postponed attempt would copy all rows again.
     move_fence fence = new_fence();
     move_copier copier(node_, fence, limits_, change, *after, copied_bytes_);
     copier.require_current(*node_.map());

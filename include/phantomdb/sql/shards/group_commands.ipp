@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/prepared.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
+#include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/shards/shard_verdicts.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
@@ -63,6 +64,24 @@ private:
     session_core& session_;
     std::shared_ptr<cluster::group_map const> map_;
 };
+
+/// A split's commit waits for the writers of its shards, and a writer's DDL waits for the lock of the map. The split
+/// therefore lets the open writers end before it locks the map, and is the victim of a deadlock with a later one.
+void yield_to_writers(session_core& session, std::string const& key) {
+    group_map_edit::require_writes(session);
+    exec::sql_transaction& transaction = *session.transaction();
+    auto* const groups = cluster::distributed_transaction::of(transaction);
+    PHANTOMDB_ASSERT(groups != nullptr);
+    groups->give_way();
+    groups->take_table_locks(transaction);
+    std::size_t const mark = transaction.locks();
+    auto const map = session.shared.replicated->groups().map();
+    for (cluster::group_shard const& shard : map->span_of(key).shards) {
+        groups->lock_in(transaction, shard.group, {cluster::ownership_key(shard.number), mvcc::lock_mode::update},
+                        mvcc::lock_wait::block);
+        transaction.release_locks_since(mark);
+    }
+}
 
 raft::node_id replica_target(cluster::group_picture const& root, raft::node_id number) {
     bool is_member = false;
@@ -132,6 +151,7 @@ std::shared_ptr<cluster::group_map const> own_group_map(session_context const& s
 
 std::uint64_t split_group_shard(session_core& session, stored_object const& object, std::string const& key,
                                 std::size_t columns) {
+    yield_to_writers(session, key);
     group_map_edit const edit(session);
     cluster::group_span const& span = edit.map().span_of(key);
     if (span.rule == nullptr) throw group_refusal('"' + object.name() + "\" has no shards", "Try again.");
