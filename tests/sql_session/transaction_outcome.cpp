@@ -30,6 +30,8 @@ TEST_CASE("a transaction's status says what became of it") {
     one.run("begin");
     one.run("savepoint a");
     std::string const again = one.run("select phantom.transaction_id()").value();
+    CHECK_THROWS(one.run("select 1 / 0"));
+    CHECK(status(again) == "in progress");
     one.run("rollback to a");
     CHECK(status(again) == "in progress");
     CHECK(one.run("select phantom.transaction_id()").value() == again);

@@ -17,7 +17,8 @@ public:
         try {
             start(text, [&](round_trip_runner runner) { runner(step); });
         } catch (error const& failure) {
-            if (!is_stale_statement(failure) || !survives_errors()) throw;
+            // An error with a context comes from a routine, which may have committed a part.
+            if (!is_stale_statement(failure) || !failure.context.empty() || !survives_errors()) throw;
             start(text, [&](round_trip_runner runner) { runner(step); });
         }
         return *std::move(rows);

@@ -205,8 +205,13 @@ public:
         if (reply && error_of(*reply).code != outcome_unknown) {
             // The leader may have failed at what it does after a commit.
             if (error_of(*reply).code != errc::serialization_failure) ask_for_mark(hold, one);
-            if (await_log(hold, one, reply->applied, how.patience) && one.marked_at != 0) return {{}, one.marked_at};
-            throw error_of(*reply);
+            bool const has_log = await_log(hold, one, reply->applied, how.patience);
+            if (has_log && one.marked_at != 0) return {{}, one.marked_at};
+            bool const is_refused = is_held || error_of(*reply).code == errc::serialization_failure ||
+                                    (has_log && !one.may_have_missed_mark);
+            if (is_refused) throw error_of(*reply);
+            throw unknown_error("Check phantom.transaction_status before you run it again.")
+                .with_detail(error_of(*reply).message);
         }
         lose(one);
         if (is_held) throw unknown_error("Look for it in pg_prepared_xacts.");

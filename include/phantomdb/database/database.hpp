@@ -160,15 +160,13 @@ public:
         if constexpr (std::is_void_v<made>) {
             open_.transact(level, [&](untyped_work&& begun) {
                 transaction tx(std::move(begun));
-                work(tx);
-                if (tx.is_active()) tx.commit();
+                tx.untyped().run_and_commit([&] { work(tx); });
             });
         } else {
             std::optional<made> result;
             open_.transact(level, [&](untyped_work&& begun) {
                 transaction tx(std::move(begun));
-                result.emplace(work(tx));
-                if (tx.is_active()) tx.commit();
+                tx.untyped().run_and_commit([&] { result.emplace(work(tx)); });
             });
             return *std::move(result);
         }

@@ -114,6 +114,8 @@ public:
     void commit();
     void rollback();
     bool is_active() const;
+    /// Commits unless `work` has ended the transaction. A conflict after a commit by `work` becomes error 2D000.
+    void run_and_commit(function_ref<void()> work);
 
     /// A savepoint is known by a number that no other one in the process has.
     std::uint64_t savepoint();
@@ -135,6 +137,7 @@ public:
     remote_work* remote() const { return remote_; }
 
 private:
+    bool has_committed_ = false;
     std::unique_ptr<engine> engine_;
     remote_work* remote_ = nullptr;  // It is owned. Each program would have to instantiate a std::unique_ptr of it.
 };

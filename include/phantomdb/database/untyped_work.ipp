@@ -1,6 +1,7 @@
 /// @file Defines what database/untyped_work.hpp declares.
 #pragma once
 
+#include <phantomdb/database/conflict_after_commit.hpp>
 #include <phantomdb/database/node_transactions.hpp>
 #include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/row_draft.hpp>
@@ -495,8 +496,20 @@ void untyped_work::commit() {
         }
     }
     auto const& simulation = engine_->from->parts().simulation;
-    if (!simulation) return engine_->commit();
-    simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
+    if (!simulation) engine_->commit();
+    else
+        simulation->end_transaction(engine_->transaction.has_writes(), [&] { engine_->commit(); }, [&] { rollback(); });
+    has_committed_ = true;
+}
+void untyped_work::run_and_commit(function_ref<void()> work) {
+    try {
+        work();
+    } catch (error const& failure) {
+        bool const is_conflict = failure.code == errc::serialization_failure || failure.code == errc::deadlock_detected;
+        if (is_conflict && has_committed_) throw detail::conflict_after_commit(failure);
+        throw;
+    }
+    if (is_active()) commit();
 }
 void untyped_work::rollback() {
     if (remote_) return remote_->rollback();

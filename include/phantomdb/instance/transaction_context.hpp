@@ -98,7 +98,7 @@ public:
     savepoint make_savepoint();
     /// Undoes all changes since the savepoint, and keeps the locks.
     void undo_to(savepoint const& where);
-    void release_locks_since(savepoint const& where);
+    void release_locks_since(savepoint const& where, std::size_t least_kept = 0);
     /// Undoes the creations and restarts of sequences after the first `mark`.
     void undo_sequences(std::size_t mark);
 

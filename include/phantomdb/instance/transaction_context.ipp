@@ -102,8 +102,8 @@ void transaction_context::undo_to(savepoint const& where) {
     defined = where.defined;
 }
 
-void transaction_context::release_locks_since(savepoint const& where) {
-    transaction->release_locks_since(where.locks);
+void transaction_context::release_locks_since(savepoint const& where, std::size_t least_kept) {
+    transaction->release_locks_since(std::max(where.locks, least_kept));
     exclusive = where.exclusive;
     written_.resize(std::min(written_.size(), where.written_mark));
 }

@@ -1,3 +1,4 @@
+#include <phantomdb/database/conflict_after_commit.hpp>
 #include <phantomdb/database/remote.hpp>
 #include <phantomdb/database/sql_rows_content.hpp>
 #include <phantomdb/database/transaction_companion.hpp>
@@ -174,6 +175,7 @@ struct connection::state {
                 bool const is_stale =
                     wrong.code == errc::feature_not_supported && wrong.message == sql::stale_plan_message;
                 if (is_stale) prepared.erase(std::string(text));
+                if (!wrong.context.empty()) throw;  // The error comes from a routine, which may have committed a part.
                 if (!is_stale || (!within && client().status() != sql::transaction_status::idle)) throw;
                 execute(text, arguments, sink);
             }
@@ -284,6 +286,7 @@ void connection::transact(function_ref<void()> work) {
     }
     constexpr int most_retries = 100;
     for (int retries = 0;; ++retries) {
+        std::uint64_t const commits = session.committed_writes();
         try {
             run("begin");
             work();
@@ -299,6 +302,7 @@ void connection::transact(function_ref<void()> work) {
             if (is_open()) run("rollback");
             bool const again = wrong.code == errc::serialization_failure || wrong.code == errc::deadlock_detected ||
                                wrong.message == sql::stale_plan_message;
+            if (again && session.committed_writes() != commits) throw detail::conflict_after_commit(wrong);
             if (!again || retries == most_retries) throw;
         } catch (...) {
             if (is_open()) run("rollback");

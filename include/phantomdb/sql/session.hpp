@@ -246,6 +246,8 @@ public:
     void on_notification(std::function<void()> wake);
 
     transaction_status status() const;
+    /// Counts the session's transactions that have committed writes.
+    std::uint64_t committed_writes() const;
     /// Whether it writes on a node of a cluster that does not lead: it began with phantomdb.on_follower = serve.
     bool writes_anywhere() const;
     /// Sets the address and port that the client has connected to, for `inet_server_addr()` and `inet_server_port()`.

@@ -174,6 +174,8 @@ void session::on_notification(std::function<void()> wake) { state_->notification
 
 bool session::writes_anywhere() const { return state_->routing().outlives_leadership; }
 
+std::uint64_t session::committed_writes() const { return state_->current.committed_writes; }
+
 transaction_status session::status() const {
     switch (state_->current.block) {
         case block_state::block: return transaction_status::active;

@@ -249,8 +249,10 @@ bool session_core::commit() {
             notifications->before_commit();
             bool const tells_numbers =
                 current.took_number && !transaction()->has_writes() && settings.active().synchronous_commit;
+            bool const has_writes = transaction()->has_writes() || context_->defined;
             watch.begin_commit();
             context_->commit();
+            current.committed_writes += has_writes ? 1 : 0;
             report_state(transaction_state::committed);
             watch.end_commit(nullptr);
             audit->committed();
@@ -295,6 +297,7 @@ void session_core::end_transaction() {
     watch.show_transaction(0, 0);
     context_->finish();
     current.outcome_id.clear();
+    current.outcome_locks = 0;
     current.shown_id = 0;
     current.exported.clear();
     routines.end_transaction();
@@ -366,7 +369,8 @@ void session_core::fail() {
         if (current.savepoints.empty()) transaction()->set_late(nullptr);  // reservations end before their locks
         else if (transaction()->late()) transaction()->rollback_to(current.savepoints.back().mark);
         context_->undo_sequences(current.savepoints.empty() ? 0 : current.savepoints.back().sequences_mark);
-        transaction()->release_locks_since(current.savepoints.empty() ? 0 : current.savepoints.back().locks);
+        transaction()->release_locks_since(
+            current.savepoints.empty() ? 0 : std::max(current.savepoints.back().locks, current.outcome_locks));
     } else if (current.block == block_state::implicit) rollback();
 }
 
@@ -383,7 +387,7 @@ void session_core::restore_modes(savepoint const& of) {
 
 void session_core::rollback_to(savepoint const& where) {
     undo_to(where);
-    context_->release_locks_since(where);
+    context_->release_locks_since(where, current.outcome_locks);
     if (!current.outcome_id.empty()) lock_outcome(*transaction(), current.outcome_id);
 }
 

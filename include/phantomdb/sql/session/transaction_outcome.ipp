@@ -9,6 +9,7 @@ std::string transaction_id_of(session_context& session) {
     if (!session.current.outcome_id.empty()) return session.current.outcome_id;
     if (session.modes.read_only) throw session.refuse_writing("cannot name a transaction that is read-only");
     session.current.outcome_id = new_outcome_id(*session.shared.shard, *session.transaction(), session.clock());
+    session.current.outcome_locks = session.transaction()->locks();
     return session.current.outcome_id;
 }
 

@@ -42,11 +42,13 @@ struct transaction_modes {
 /// What the running transaction has done. Statements add to it, and `session_core` clears it when the transaction ends.
 struct current_transaction {
     block_state block = block_state::idle;
-    bool statement_ran = false;   ///< A query has seen the snapshot, so the isolation level is fixed.
-    bool took_number = false;     ///< The transaction has called `nextval`.
-    std::int64_t start_time = 0;  ///< The result of `now()`. It stays until the next transaction begins.
-    std::uint64_t shown_id = 0;   ///< The transaction's number, or 0 until its ID is requested.
-    std::string outcome_id;       ///< The result of `phantom.transaction_id()`, or empty until that is called.
+    bool statement_ran = false;          ///< A query has seen the snapshot, so the isolation level is fixed.
+    bool took_number = false;            ///< The transaction has called `nextval`.
+    std::int64_t start_time = 0;         ///< The result of `now()`. It stays until the next transaction begins.
+    std::uint64_t shown_id = 0;          ///< The transaction's number, or 0 until its ID is requested.
+    std::string outcome_id;              ///< The result of `phantom.transaction_id()`, or empty until that is called.
+    std::size_t outcome_locks = 0;       ///< No savepoint releases these first locks, the last of which is that ID's.
+    std::uint64_t committed_writes = 0;  ///< Counts the session's earlier transactions that wrote and committed.
     std::vector<savepoint> savepoints;
     std::vector<schema::object_id> unfinished;  ///< Indexes whose entries were committed ahead (index_build.hpp).
     std::map<schema::object_id, table_changes> changed;
