@@ -1,6 +1,7 @@
 /// @file Implements the rules of cluster/groups/group_plan.hpp.
 #pragma once
 
+#include <phantomdb/base/assert.hpp>
 #include <phantomdb/cluster/groups/group_plan.hpp>
 #include <phantomdb/cluster/incarnation.hpp>
 
@@ -353,6 +354,7 @@ void set_voting_nodes(group_record& record, std::set<raft::node_id> const& nodes
         raft::node_id& id = latest[node];
         if (id == raft::nobody || replaced.contains(id) || record.retired.contains(id)) {
             id = raft::node_id{++record.last_replica} << 32 | number_of(node);
+            PHANTOMDB_ASSERT(!record.replicas.contains(id));  // No Raft ID is used twice.
             record.replicas[id] = node;
         }
         record.voters.insert(id);

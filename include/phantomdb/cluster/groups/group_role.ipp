@@ -204,6 +204,8 @@ void group_role::take_step_if_due(clock::time_point now) {
     if (!step_due_since_) step_due_since_ = now;
     if (record_current_at_ < *step_due_since_) return request_read_();
     step_due_since_.reset();
+    PHANTOMDB_ASSERT(!step.change || step.change->kind != raft::change_kind::remove ||
+                     (step.change->node != self_.id && !record_.voters.contains(step.change->node)));
     if (step.change) replica_->propose_members(*step.change);
     else hand_over_to(step.successor, now);
 }

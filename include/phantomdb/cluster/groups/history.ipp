@@ -26,6 +26,7 @@ auto last_stretch_where(Stretches const& stretches, Test const& begins_early_eno
 }  // namespace
 
 // ---- following the log ----
+// Release builds check nothing here, because one bad entry would stop all replicas at every start.
 
 void group_history::reset(storage::database_snapshot const& stored) {
     std::map<commit_id, std::shared_ptr<prepared_commit>> undecided;
@@ -72,6 +73,7 @@ std::vector<mvcc::queued_commit> group_history::applied(std::span<storage::logge
     }
     std::lock_guard const hold(mutex_);
     for (mvcc::queued_commit const& commit : commits) add(commit);
+    PHANTOMDB_HOT_ASSERT(stored.lsn() >= position_ && (commits.empty() || commits.back().lsn <= stored.lsn()));
     time_.raise(entry_time_);
     stored_ = stored;
     position_ = stored.lsn();
@@ -117,12 +119,17 @@ std::shared_ptr<prepared_commit> group_history::note_record(commit_id id, commit
                                                             mvcc::queued_commit const& commit) {
     if (record.state != commit_state::prepared) {
         if (auto const entry = undecided_.extract(id)) {
+            PHANTOMDB_HOT_ASSERT(entry.mapped()->state == commit_state::prepared &&
+                                 entry.mapped()->participants == record.participants);
+            // A snapshot that is bound behind an outcome includes the commit.
+            PHANTOMDB_HOT_ASSERT(record.time <= entry_time_);
             entry.mapped()->state = record.state;
             entry.mapped()->commit_time = record.time;
             entry.mapped()->outcome = commit;
         }
         return nullptr;
     }
+    PHANTOMDB_HOT_ASSERT(!undecided_.contains(id) && std::ranges::binary_search(record.participants, group_));
     std::string const content_key = mvcc::held_content_key(id.held_name());
     std::string writes;
     auto const find_content = [&](std::string_view key, std::string_view value) {
@@ -153,6 +160,7 @@ void group_history::note_notice(std::string_view key, storage::lsn_type lsn) {
 void group_history::note_metadata(storage::write_batch const& batch, group_time time,
                                   std::optional<std::uint64_t> version) {
     cluster_metadata next = metadata_.back();
+    PHANTOMDB_HOT_ASSERT(!version || *version >= next.schema_version);
     next.time = std::max(next.time, time);
     next.schema_version = version.value_or(next.schema_version);
     if (auto records = next.map->changed_by(batch); records != next.map->records())

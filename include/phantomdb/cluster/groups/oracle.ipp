@@ -11,7 +11,11 @@ namespace phantomdb::cluster {
 
 issued_time time_source::issue(std::uint64_t count, mvcc::interrupt const* cancel) {
     ++node_.counters().times;
-    return codec::unpack<issued_time>(node_.ask(root_group, group_request_kind::time, codec::pack(count), cancel));
+    group_time const known = node_.time().now();
+    auto const issued =
+        codec::unpack<issued_time>(node_.ask(root_group, group_request_kind::time, codec::pack(count), cancel));
+    PHANTOMDB_ASSERT(known < issued.time && issued.time <= node_.time().now());  // Both messages carry the time.
+    return issued;
 }
 
 issued_time time_source::issue_shared() {
@@ -69,6 +73,7 @@ group_time time_source::advance(std::uint64_t count, std::uint64_t epoch) {
         group_time const of_feeds = std::max(mvcc::newest_commit_time(stored), shard.feed().next(0));
         group_time const known = node_.time().now();
         group_time const time = std::max<group_time>(std::max(known, of_feeds) + count, shard.wall_time());
+        PHANTOMDB_ASSERT(time - count >= known);  // No time is issued twice.
         if (time > stored_number(stored, group_key(group_key_kind::bound))) extend_bound(time, epoch);
         else if (node_.time().advance(known, time)) return time;
     }

@@ -157,6 +157,7 @@ opened_moment group_replica::open(read_point const& point) {
             .with_detail("Its replicas have restarted or moved, or have been unable to reach this node for a while.")
             .with_hint("Run the transaction again.");
     }
+    PHANTOMDB_ASSERT(point.time != newest_time || moment->position <= opened.barrier);
     opened.moment = *std::move(moment);
     return opened;
 }
@@ -168,6 +169,7 @@ resolved_moment group_replica::resolve(opened_moment const& opened, wanted_keys 
         cancel);
     resolved_moment resolved{snapshot_of(shard(), opened.moment, late, wanted), {}};
     for (mvcc::queued_commit const& commit : late) resolved.late_commits.push_back(commit.lsn);
+    PHANTOMDB_ASSERT(late.empty() || late.front().lsn > opened.moment.position);  // No commit counts twice.
     return resolved;
 }
 

@@ -194,6 +194,7 @@ lock_result group_replica::take_locks(group_caller const& caller, lock_order con
         throw;
     }
     if (result.status != order_status::done) table.release_since(owner, mark);
+    PHANTOMDB_ASSERT(result.granted <= order.keys.size() && result.rows.size() <= result.granted);
     result.time = node_.time().now();
     return result;
 }
@@ -253,6 +254,7 @@ commit_result group_replica::commit(group_caller const& caller, commit_order ord
         order.locks.claims.empty() ? take_locks(caller, order.locks, false) : lock(caller, order.locks);
     if (locked.status != order_status::done) return {locked.status, node_.time().now(), 0};
 
+    PHANTOMDB_ASSERT(node_.time().now() >= order.locks.time);  // A commit follows all that its session has seen.
     if (order.reads) order.reads->seen_commits = std::move(order.seen_commits);
     mvcc::commit_request request{storage::write_batch::from_bytes(std::move(order.batch)),
                                  order.position,
@@ -304,6 +306,7 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
         return error(errc::serialization_failure, "the transaction was aborted, because its commit took too long")
             .with_hint("Run the transaction again.");
     };
+    PHANTOMDB_ASSERT(std::ranges::binary_search(order.participants, group_));
     // Whoever refuses the transaction takes the same lock.
     if (!shard().locks().acquire(*caller.owner, order.id.record_key(), mvcc::lock_mode::update,
                                  mvcc::lock_wait::skip) ||
@@ -325,6 +328,7 @@ commit_result group_replica::prepare(group_caller const& caller, commit_order co
 
     auto const vote = stored_record(order.id);
     if (!vote || vote->state == commit_state::aborted) throw refusal();
+    PHANTOMDB_ASSERT(vote->time != mvcc::unstamped && vote->time <= node_.time().now());
     return {order_status::done, vote->time, shard().stored().lsn()};
 }
 
@@ -382,6 +386,7 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request, s
         if (shard().epoch() != epoch) throw not_served_here();
         auto const prepared = history_.undecided(request.id);
         if (prepared == nullptr) continue;  // The history follows the store in a moment.
+        PHANTOMDB_ASSERT(request.commit_time.value_or(record->time) >= record->time);  // The greatest vote is the time.
         require_time(epoch);
         try {
             auto claim = shard().held().take(name);

@@ -119,6 +119,7 @@ bool group_snapshot::fix_time() const {
         auto metadata = history.metadata_at(issued.time);
         if (!metadata) continue;
 
+        PHANTOMDB_ASSERT(metadata->time < issued.time);  // A snapshot has the map of its time.
         bool const lacks_definitions = metadata->schema_version != schema_version();
         storage::lsn_type const position = moment->position;
         auto root = std::make_shared<binding const>(binding{

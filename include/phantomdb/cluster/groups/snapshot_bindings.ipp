@@ -176,6 +176,8 @@ bool group_snapshot::accept(group_id group, read_request const& request, read_re
     } else if (time_ == 0 && known->position != result.position) {
         return false;
     }
+    // Only a time makes the reads of two groups one snapshot.
+    PHANTOMDB_HOT_ASSERT(mode_ != read_mode::one_group || time_ != 0 || only_group_ == group);
     auto const [entry, is_first] = reads_.try_emplace(group);
     group_reads& reads = entry->second;
     if (is_first) {

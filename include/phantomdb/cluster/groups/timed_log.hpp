@@ -75,6 +75,8 @@ public:
         } else if (rounds_.holds_others()) {
             return 0;
         }
+        PHANTOMDB_ASSERT(now >= logged_);                 // The times of a log never fall.
+        PHANTOMDB_ASSERT(commit_time || now >= closed_);  // A snapshot that was served gets no further commit.
         if (entry) payload = entry->stamp(commit_time.value_or(now), now);
         bool const is_logged = now == (epoch == epoch_ ? logged_ : 0);
         storage::lsn_type const lsn =

@@ -188,6 +188,10 @@ storage::lsn_type distributed_transaction::commit(owner_type& owner, mvcc::own_w
     else if (writes) batch = mvcc::staging::whole_batch(writes, is_stamped);
     divided_commit commit = divide(owner, std::move(batch), is_stamped);
     std::map<group_id, commit_order> orders = orders_of(owner, commit, reads);
+    // A group that holds a lock must confirm it, and the map changes only in the root group.
+    PHANTOMDB_ASSERT(std::ranges::all_of(
+        runs_, [&](auto const& run) { return locks_in(owner, run.first) == 0 || orders.contains(run.first); }));
+    PHANTOMDB_ASSERT((!commit.changes.defines && !commit.changes.changes_map) || orders.contains(root_group));
     // The new owner's commits of a key must have later times than those of the old owner.
     if (commit.hands_over()) node_.times().issue();
 
@@ -247,6 +251,7 @@ void distributed_transaction::begin_attempt(owner_type& owner, std::string guard
     if (group_snapshot::of(owner.snapshot()) == nullptr)
         owner.adopt_snapshot({node_.route(owner.snapshot()), {}, nullptr});
     group_snapshot::of(owner.snapshot())->read_for_attempt();
+    PHANTOMDB_ASSERT(staged_ == nullptr && direct_writes_.empty());  // A failed attempt leaves nothing behind.
     attempt_ = attempt{{}, std::move(guard)};
     ++node_.counters().attempts;
 }

@@ -122,7 +122,13 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
         }
     });
     auto const with = [&](commit_state state) { return std::ranges::find(records, state, &commit_record::state); };
-    if (auto const record = with(commit_state::committed); record != records.end()) return {record->time, true, losses};
+    if (auto const record = with(commit_state::committed); record != records.end()) {
+        auto const agrees = [&](commit_record const& other) {
+            return other.state != commit_state::committed || other.time == record->time;
+        };
+        PHANTOMDB_ASSERT(std::ranges::all_of(records, agrees));  // A commit has one time.
+        return {record->time, true, losses};
+    }
     // A rebuilt group may lack the outcome of a commit whose records the other participants have deleted.
     if (std::ranges::any_of(participants,
                             [&](group_id group) { return find_unfinished_rebuild(root, group).has_value(); })) {
@@ -141,6 +147,7 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
         throw group_node::no_leader(participants[static_cast<std::size_t>(silent - records.begin())]);
     // No group that is left has the outcome. The rows of a lost group were given up, and with them this commit.
     if (lacks_group) return {std::nullopt, false};
+    PHANTOMDB_ASSERT(std::ranges::count(records, commit_state::prepared, &commit_record::state) == std::ssize(records));
     return {std::ranges::max(records, {}, &commit_record::time).time};
 }
 
@@ -151,6 +158,7 @@ void two_phase_commits::announce(commit_id id, std::vector<group_id> const& part
     auto const kind = result.losses > 0 ? group_request_kind::outcome_after_loss : group_request_kind::outcome;
     std::string const request =
         result.losses > 0 ? codec::pack(std::pair(message, result.losses)) : codec::pack(message);
+    PHANTOMDB_ASSERT(std::ranges::is_sorted(participants));  // The root group comes first.
     std::span<group_id const> others = participants;
     std::optional<storage::lsn_type> root_position;
     if (decided && others.front() == root_group) {
