@@ -48,7 +48,7 @@ CASES = [
     ("the same, while the root group lacks a voter", {"STATUS": "404", "ROOT_PROBLEM": "lacks voters"}, "lacks voters"),
     ("the same, without phantom.groups", {"STATUS": "404", "GROUP_PROBLEM": "ERROR: 42P01"}, EVICTION),
     ("the same, with another error", {"STATUS": "404", "GROUP_PROBLEM": "ERROR: 57P03"}, "57P03"),
-    ("a rollback to an earlier release", {"OTHER_STATUS": "404"}, EVICTION),
+    ("the node cannot stop during a rollback to an earlier release", {"OTHER_STATUS": "404"}, "A replica is behind."),
     ("a pod that is not ready", {"STATUS": "000", "READY": "False"}, EVICTION),
 ]
 
