@@ -25,12 +25,13 @@ struct rebuild_record {
     std::uint32_t last_replica = 0;         ///< The value of `group_record::last_replica` before the rebuild.
     raft::term_number term = 0;             ///< The survivor changes its membership in this term.
     group_time gap_from = 0, gap_to = 0;    ///< Commits with times in this range may be missing.
+    group_time last_entry = 0;              ///< The survivor had applied no commit with a later time.
 
     bool fences(raft::node_id id) const { return id != survivor && (id >> 32) <= last_replica; }
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & stage & survivor & last_replica & term & gap_from & gap_to;
+        archive & stage & survivor & last_replica & term & gap_from & gap_to & last_entry;
     }
 };
 

@@ -65,7 +65,7 @@ std::optional<raft::message> next_forced_append(Core const& core, raft::log_inde
         return std::nullopt;
     raft::entry_id const last = core.log().last();
     raft::message append = raft::message_to(core.id(), raft::message_kind::append);
-    append.from = 1;  // No replica has this Raft ID, because serial numbers begin at 1.
+    append.from = raft::node_id{1} << 32;  // No replica has this Raft ID, because no node has the number 0.
     append.term = rebuild.term;
     append.log_term = last.term;
     append.index = append.commit = last.index;

@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/groups/hosted_replica.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/store_shares.hpp>
+#include <phantomdb/env/repeating_task.hpp>
 
 #include <algorithm>
 #include <cmath>
@@ -36,7 +37,10 @@ public:
 
     void stop() {
         signal_->raise(&requests::is_stopping);
-        std::call_once(stopped_, [this] { thread_.join(); });
+        std::call_once(stopped_, [this] {
+            thread_.join();
+            leases_.stop();
+        });
     }
 
     void configure(replica_host_settings settings) {
@@ -74,7 +78,7 @@ public:
 private:
     using clock = std::chrono::steady_clock;
     using milliseconds = std::chrono::milliseconds;
-    static constexpr milliseconds retry_pause{200}, upkeep_interval{2000};
+    static constexpr milliseconds retry_pause{200}, upkeep_interval{2000}, lease_interval{1000};
 
     struct requests {
         bool has_new_map = false, has_new_settings = false, needs_read = false, is_stopping = false;
@@ -152,17 +156,15 @@ private:
             if (map->groups().empty() && roster_.empty() && !std::filesystem::exists(folder_)) return true;
             record(roster_);
             has_groups_ = true;
+            leases_.start({}, [this] { return renew_leases(); });
         }
-        if (!current_at_)
-            open_listed(*map);  // Replicas of the roster need not wait for the root.
-                                // The regular reads renew the leases of the replicas (replica_fence.hpp).
-        auto const is_read_due = [&] { return !current_at_ || clock::now() >= *current_at_ + upkeep_interval; };
-        if (needs_read || is_read_due()) read_root();
+        if (!current_at_) open_listed(*map);  // Replicas of the roster need not wait for the root.
+        if (needs_read || !current_at_) read_root();
         if (!current_at_) return false;
         map = node_.map();
         follow_rebuilds();
         close_unlisted(*map);
-        bool const is_done = open_listed(*map) && !is_read_due();
+        bool const is_done = open_listed(*map);
         for (auto const& [group, local] : replicas_) {
             if (local.running == nullptr || !map->groups().contains(group)) continue;
             local.running->role().follow(map->groups().at(group), *current_at_);
@@ -194,6 +196,25 @@ private:
         return rebuild && rebuild->fences(id);
     }
 
+    /// Runs on a thread of its own, because opening a store can take longer than a lease. Returns the next pause.
+    milliseconds renew_leases() {
+        auto const lease = replica_fence::lease_length(root_.options().election_ticks * root_.options().tick);
+        auto const asked_at = clock::now();
+        try {
+            root_.wait_for_reads(std::chrono::duration_cast<milliseconds>(lease / 2));
+            storage::database_snapshot const root = root_store_.stored();
+            std::lock_guard const hold(mutex_);
+            for (auto const& [group, local] : replicas_) {
+                auto const rebuild = find_rebuild(root, group);
+                if (local.running != nullptr && !(rebuild && rebuild->fences(local.id)))
+                    local.running->role().follow_rebuild(rebuild, asked_at);
+            }
+            return lease_interval;
+        } catch (std::exception const&) {
+            return retry_pause;  // The root group has no leader.
+        }
+    }
+
     /// A later rebuild may choose a fenced replica as its survivor. `open_listed` then opens that replica again.
     void follow_rebuilds() {
         for (auto next = replicas_.begin(); next != replicas_.end();) {
@@ -204,8 +225,6 @@ private:
                 if (local.fenced_log_end && !must_be_fenced) close(group);
             } else if (must_be_fenced) {
                 fence(group);
-            } else {
-                local.running->role().follow_rebuild(rebuild, *current_at_);
             }
         }
     }
@@ -217,6 +236,7 @@ private:
         close(group);
         std::lock_guard const hold(mutex_);
         replicas_.emplace(group, local_replica{report.id, nullptr, report.log.last});
+        unopened_.erase(group);
     }
 
     raft::entry_id read_log_end(group_id group, node_id id) const {
@@ -348,6 +368,7 @@ private:
     void close(group_id group) {
         std::unique_lock hold(mutex_);
         auto const entry = replicas_.extract(group);
+        unopened_[group] = entry.mapped().id;  // A rebuild must not take the replica for missing meanwhile.
         hold.unlock();
         local_replica const& local = entry.mapped();
         if (local.running != nullptr) closed_[directory_of(group, local.id)] = local.running->shard();
@@ -433,6 +454,7 @@ private:
     std::map<group_id, local_replica> replicas_;
     std::map<group_id, node_id> unopened_;  // These are in the roster, but are not open yet.
 
+    env::repeating_task leases_;
     std::once_flag stopped_;
     std::thread thread_;
 };

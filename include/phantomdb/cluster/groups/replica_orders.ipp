@@ -386,7 +386,8 @@ storage::lsn_type group_replica::apply_outcome(outcome_request const& request, s
         if (shard().epoch() != epoch) throw not_served_here();
         auto const prepared = history_.undecided(request.id);
         if (prepared == nullptr) continue;  // The history follows the store in a moment.
-        PHANTOMDB_ASSERT(request.commit_time.value_or(record->time) >= record->time);  // The greatest vote is the time.
+        PHANTOMDB_HOT_ASSERT(request.commit_time.value_or(record->time) >=
+                             record->time);  // The greatest vote is the time.
         require_time(epoch);
         try {
             auto claim = shard().held().take(name);

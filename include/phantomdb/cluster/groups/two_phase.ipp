@@ -14,6 +14,15 @@
 
 namespace phantomdb::cluster {
 
+namespace {
+
+/// The requests for commits with a lost participant came with the same protocol version as the barriers.
+bool has_loss_fence(group_node const& node, group_id group) {
+    return node.around().has_barriers(node.leader_of(group));
+}
+
+}  // namespace
+
 struct two_phase_commits::delivery {
     std::mutex mutex;
     std::condition_variable changed;
@@ -109,13 +118,16 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
     storage::database_snapshot const root = node_.root().shard().stored();
     std::uint64_t const losses = count_removed(root, participants);
     bool const lacks_group = losses > 0;
-    auto const kind = lacks_group ? group_request_kind::record_after_loss : group_request_kind::record;
+
     node_.in_parallel(participants.size(), [&](std::size_t i) {
         try {
             if (was_removed(root, participants[i])) {
                 records[i].state = commit_state::prepared;
                 return;
             }
+            auto const kind = lacks_group && has_loss_fence(node_, participants[i])
+                                  ? group_request_kind::record_after_loss
+                                  : group_request_kind::record;
             records[i] = codec::unpack<commit_record>(node_.ask(participants[i], kind, request));
         } catch (std::exception const&) {
             records[i].state = commit_state::absent;
@@ -155,21 +167,23 @@ void two_phase_commits::announce(commit_id id, std::vector<group_id> const& part
                                  std::optional<milliseconds> patience) {
     outcome const& decided = result.decided;
     outcome_request const message{id, decided};
-    auto const kind = result.losses > 0 ? group_request_kind::outcome_after_loss : group_request_kind::outcome;
-    std::string const request =
-        result.losses > 0 ? codec::pack(std::pair(message, result.losses)) : codec::pack(message);
+    auto const send = [&](group_id group) {
+        if (result.losses == 0 || !has_loss_fence(node_, group))
+            return node_.ask(group, group_request_kind::outcome, codec::pack(message), nullptr, patience);
+        return node_.ask(group, group_request_kind::outcome_after_loss, codec::pack(std::pair(message, result.losses)),
+                         nullptr, patience);
+    };
     PHANTOMDB_ASSERT(std::ranges::is_sorted(participants));  // The root group comes first.
     std::span<group_id const> others = participants;
     std::optional<storage::lsn_type> root_position;
     if (decided && others.front() == root_group) {
-        root_position = codec::unpack<storage::lsn_type>(node_.ask(root_group, kind, request, nullptr, patience));
+        root_position = codec::unpack<storage::lsn_type>(send(root_group));
         others = others.subspan(1);
     }
     std::vector<char> is_applied(others.size());
     node_.in_parallel(others.size(), [&](std::size_t i) {
         try {
-            if (!was_removed(node_.root().shard().stored(), others[i]))
-                node_.ask(others[i], kind, request, nullptr, patience);
+            if (!was_removed(node_.root().shard().stored(), others[i])) send(others[i]);
             is_applied[i] = 1;
         } catch (std::exception const&) {
             is_applied[i] = 0;

@@ -179,11 +179,19 @@ void group_placer::add_facts(cluster::groups_state& picture, cluster::group_map 
             facts.has_leader =
                 facts.has_leader && std::ranges::count(record->second.replicas | std::views::values, facts.leader) > 0;
     }
+    // After a shard has left a group, a lagging replica there may have the last copy of its rows.
+    bool const may_need_old_rows = std::ranges::any_of(map.shards(), [&](cluster::group_shard const& shard) {
+        cluster::group_facts const& facts = picture.facts[shard.group];
+        return shard.group != cluster::root_group && (!facts.has_leader || facts.rebuilt_from != raft::nobody);
+    });
     cluster::group_records empty = map.groups();
     for (cluster::group_shard const& shard : map.shards()) empty.erase(shard.group);
     std::erase_if(emptied_, [&](auto const& entry) { return !empty.contains(entry.first); });
     for (auto const& [group, record] : empty) {
         cluster::group_facts& facts = picture.facts[group];
+        if (facts.rebuilt_from != raft::nobody ||
+            (may_need_old_rows && !facts.has_leader && !facts.known_voters.empty()))
+            continue;
         bool const is_lost = cluster::health_of(root, record, facts) == cluster::group_health::lost;
         if (is_lost) picture.groups.at(group).is_surplus = true;  // It would make all DDL fail.
         if (record.is_ready && !is_lost && !map.is_drained(group)) {

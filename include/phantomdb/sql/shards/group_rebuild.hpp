@@ -5,7 +5,7 @@
 /// 2. The leases of the fenced replicas run out (cluster/groups/replica_fence.hpp).
 /// 3. The root group records the outcomes that a survivor may lack, from the logs of the other groups.
 /// 4. Each survivor becomes its group's only voter. The group then gets new replicas as usual.
-/// 5. One transaction makes the groups agree with the map again (rebuild_repair.hpp).
+/// 5. The groups get the shards of the map again (shard_salvage.hpp, rebuild_repair.hpp).
 /// 6. The logs show which commits in several groups are now incomplete.
 ///
 /// Each step can be repeated, so another call continues an interrupted one.

@@ -8,6 +8,8 @@
 #include <phantomdb/cluster/groups/replica_fence.hpp>
 #include <phantomdb/sql/session/core.hpp>
 #include <phantomdb/sql/shards/rebuild_repair.hpp>
+#include <phantomdb/sql/shards/shard_labels.hpp>
+#include <phantomdb/sql/shards/shard_salvage.hpp>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -32,6 +34,15 @@ std::string group_time_text(cluster::group_time time) {
     std::string text;
     append_timestamptz_text(text, static_cast<std::int64_t>(time) + unix_epoch_microseconds, utc_time_zone());
     return text;
+}
+
+/// Returns a text such as `public.orders (17)`.
+std::string describe_written_key(std::map<schema::object_id, stored_object> const& objects, std::string const& key) {
+    auto const entry = objects.find(storage::object_of(key));
+    if (entry == objects.end()) return codec::is_chunk_key(key) ? "a large value" : "a row of a dropped table";
+    stored_object const& object = entry->second;
+    return quote_name(object.table->schema_name) + '.' + quote_name(object.name()) + ' ' +
+           shard_labels::key_text(object, object.key_parts(), key.substr(schema::id_bytes));
 }
 
 /// Returns nothing while the replica on `host` does not run.
@@ -77,6 +88,9 @@ public:
         }
         repair();
         report_gaps();
+        if (shared_.replicated->archiver() != nullptr)
+            report_.emplace_back(
+                "The WAL archive may no longer continue. Start all nodes with an empty one, and take a backup.");
         finish();
         return fmt::to_string(fmt::join(report_, "\n"));
     }
@@ -162,6 +176,7 @@ private:
             cluster::commit_trace const survivor = trace(group, {});
             step.record.gap_from = std::min({step.record.gap_from, survivor.last_entry, survivor.oldest_undecided});
             step.record.gap_to = now;
+            step.record.last_entry = survivor.last_entry;
             step.record.stage = cluster::rebuild_stage::forcing;
         }
         storage::write_batch outcomes;
@@ -172,16 +187,30 @@ private:
         store_records(std::move(outcomes));
     }
 
-    void repair() const {
+    void salvage_moved_shards() {
+        shard_salvage const salvage(node_, plan_, [&] { session_.cancel.check(); });
+        for (auto const& [group, shards] : salvage.run()) {
+            report_.push_back(
+                fmt::format("The survivor of Raft group {} predates these shards, which may lack rows of any age if "
+                            "they were moved there: {}.",
+                            group, fmt::join(shards, ", ")));
+            shared_.replica->tell_trouble("rebuild: " + report_.back());
+        }
+    }
+
+    void repair() {
         show_progress("starting the groups from their surviving replicas");
         if (!plan_.without_survivor.empty()) {
             throw rebuild_refusal(fmt::format("the rebuild cannot finish while Raft group {} has no replica",
                                               *plan_.without_survivor.begin()),
-                                  "Start its nodes, or give up its rows with phantom.reset_lost_shard. Then call "
+                                  "Give up its rows with phantom.reset_lost_shard. Then call "
                                   "phantom.rebuild_groups() again.");
         }
+        bool has_salvaged = false;
         await("the leaders of all Raft groups, and for open DDL transactions", [&] {
             try {
+                if (!has_salvaged) salvage_moved_shards();
+                has_salvaged = true;
                 rebuild_repair(shared_).commit(plan_);
                 return true;
             } catch (error const& failure) {
@@ -214,6 +243,8 @@ private:
 
     void report_gaps() {
         traces const all = trace_all_groups();
+        auto const catalog = shared_.catalog.current();
+        auto const objects = stored_objects(*catalog);
         for (auto const& [group, step] : plan_.steps) {
             if (!all.contains(group)) continue;
             auto incomplete = find_incomplete(all, group, step.record);
@@ -222,16 +253,19 @@ private:
                 "several groups: {}.",
                 group, cluster::number_of(step.host), group_time_text(step.record.gap_from), incomplete.size()));
             shared_.replica->tell_trouble("rebuild: " + report_.back());
+            // A survivor that began with a Raft snapshot may have older commits that are not in its log.
+            auto const certain_from = std::min(all.at(group).complete_from, step.record.last_entry + 1);
             for (auto& [commit, keys] : incomplete) {
-                for (std::string& key : keys) key = shared_.describe_key(key);
-                if (keys.empty()) keys = {"no rows"};
-                report_.push_back(fmt::format("  The commit at {} lacks its part in group {}. Elsewhere it wrote {}.",
-                                              group_time_text(commit.first), group, fmt::join(keys, ", ")));
+                for (std::string& key : keys) key = describe_written_key(objects, key);
+                if (keys.empty()) keys = {"no rows, as is usual for DDL"};
+                report_.push_back(fmt::format(
+                    "  The commit at {} {} its part in group {}. Elsewhere it wrote {}.", group_time_text(commit.first),
+                    commit.first >= certain_from ? "lacks" : "may lack", group, fmt::join(keys, ", ")));
             }
             for (auto const& [other, log] : all) {
-                if (log.complete_from <= step.record.gap_from) continue;
+                if (other == group || log.complete_from <= step.record.gap_from) continue;
                 report_.push_back(
-                    fmt::format("  The log of group {} begins at {}, so the list is inexact before that time.", other,
+                    fmt::format("  The log of group {} begins at {}, so earlier commits may not be listed.", other,
                                 group_time_text(log.complete_from)));
             }
         }

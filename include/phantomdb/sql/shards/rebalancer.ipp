@@ -4,6 +4,7 @@
 #include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/group_plan.hpp>
 #include <phantomdb/cluster/groups/mover.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/instance/sagas/records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
 #include <phantomdb/sql/shards/feed_keeper.hpp>
@@ -42,6 +43,7 @@ public:
         require_term();
         // A cluster that never had groups, and cannot gain by them, measures nothing.
         if (!follow_cluster(root) && !node_.is_active()) return false;
+        if (is_rebuilding()) return false;  // A mover would erase rows that the rebuild may still need.
         if (node_.is_active()) recover();
         bool const is_draining = node_.is_active() && feeds_.round();
         finish_conversion();
@@ -85,6 +87,13 @@ private:
         std::set<Key> current;
         for (auto const& [key, time] : until) current.insert(key);
         return std::exchange(keys, current) != current;
+    }
+
+    bool is_rebuilding() const {
+        storage::database_snapshot const root = shared_.shard->stored();
+        return std::ranges::any_of(node_.map()->ready_groups(), [&](cluster::group_id group) {
+            return cluster::find_unfinished_rebuild(root, group).has_value();
+        });
     }
 
     void require_term() const {

@@ -22,7 +22,7 @@ public:
 
     std::map<cluster::group_id, step> steps;
     std::set<cluster::group_id> without_survivor;
-    std::set<raft::node_id> absent_nodes;  ///< The members with these numbers have other replicas of the `steps`.
+    std::set<raft::node_id> absent_nodes;            ///< The members with these numbers must return, or be removed.
     std::set<raft::node_id> members, running_nodes;  ///< These are numbers too.
 
     /// Throws `object_not_in_prerequisite_state` if a running node cannot report its replicas yet.
@@ -37,10 +37,13 @@ public:
             else if (member.is_heard) throw no_report(member.node);
         }
         storage::database_snapshot const root = node.shard->stored();
-        for (auto const map = groups.map(); auto const& [group, record] : map->groups()) {
+        auto const map = groups.map();
+        for (auto const& [group, record] : map->groups()) {
             if (record.is_ready && !cluster::was_removed(root, group))
                 plan_group(group, record, cluster::find_rebuild(root, group));
         }
+        // The logs of these groups may have outcomes that a survivor needs.
+        for (cluster::group_id const group : without_survivor) add_absent_nodes(map->groups().at(group));
     }
 
 private:
@@ -82,8 +85,11 @@ private:
         auto const runs = [&](raft::node_id voter) { return all.contains(voter) && !all.at(voter).report->is_lost; };
         bool const can_elect = 2 * std::ranges::count_if(best.report->voters, runs) > std::ssize(best.report->voters);
 
-        if (is_unfinished && all.contains(earlier->survivor)) {
-            steps[group] = {*earlier, all.at(earlier->survivor).host};
+        // Once the survivor has been elected, the group may have gained and lost any replicas.
+        bool const has_survivor = is_unfinished && all.contains(earlier->survivor);
+        if (is_unfinished && best.report->term > earlier->term ? can_elect : has_survivor) {
+            steps[group] = {*earlier, has_survivor ? all.at(earlier->survivor).host : best.host};
+            if (can_elect) return;
         } else if (is_unfinished || !can_elect) {
             raft::term_number const term =
                 std::max({best.report->term, best.report->log.last.term, earlier ? earlier->term : 0});
@@ -95,6 +101,10 @@ private:
         } else {
             return;
         }
+        add_absent_nodes(record);
+    }
+
+    void add_absent_nodes(cluster::group_record const& record) {
         for (auto const& [replica, host] : record.replicas) {
             raft::node_id const number = cluster::number_of(host);
             if (members.contains(number) && !running_nodes.contains(number)) absent_nodes.insert(number);

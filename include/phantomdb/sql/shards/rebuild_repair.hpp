@@ -24,7 +24,6 @@ public:
         node_.root().catch_up();
         auto const map = node_.map();
         for (auto const& [group, step] : plan.steps) {
-            if (!map->groups().contains(group)) continue;  // A surplus group was removed as soon as it had a leader.
             drop_fenced_replicas(group, map->groups().at(group), step.record);
             restore_ownership(group, *map);
             release_finished_transactions(group);

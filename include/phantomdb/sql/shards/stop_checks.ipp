@@ -58,6 +58,23 @@ cluster::group_quorum quorum_of(cluster::group_id group, cluster::group_record c
     return quorum;
 }
 
+/// Returns an empty string if each relayed link between two other nodes has another possible relay.
+std::string why_links_need(cluster::replica_status const& status, replica_reports const& reports,
+                           raft::node_id number) {
+    for (auto const& link : status.relayed_links) {
+        auto const can_relay = [&](auto const& report) {
+            raft::node_id const other = cluster::number_of(report.first);
+            return other != number && other != link.first && other != link.second &&
+                   !status.relayed_links.contains({link.first, other}) &&
+                   !status.relayed_links.contains({other, link.second});
+        };
+        if (number != link.first && number != link.second && std::ranges::none_of(reports, can_relay))
+            return "The node relays the broken link from node " + std::to_string(link.first) + " to node " +
+                   std::to_string(link.second) + '.';
+    }
+    return {};
+}
+
 std::string why_legacy_shards_need(instance::shared_state& node, replica_reports const& reports, raft::node_id number) {
     auto const map = node.replicated->legacy_shards().map();
     auto const remains = [&](raft::node_id id) { return cluster::number_of(id) != number && reports.contains(id); };
@@ -73,7 +90,8 @@ std::string why_legacy_shards_need(instance::shared_state& node, replica_reports
 
 std::map<raft::node_id, std::string> check_stops(instance::shared_state& node) {
     bool const is_current = catches_up_with_root(*node.replica);
-    cluster::group_picture const root = node.replica->status().picture;
+    cluster::replica_status const status = node.replica->status();
+    cluster::group_picture const& root = status.picture;
     std::map<raft::node_id, std::string> reasons;
     for (cluster::member_picture const& member : root.members)
         reasons[cluster::number_of(member.node)] = is_current ? "" : "The root Raft group has no reachable leader.";
@@ -89,6 +107,7 @@ std::map<raft::node_id, std::string> check_stops(instance::shared_state& node) {
 
     for (auto& [number, reason] : reasons) {
         reason = why_legacy_shards_need(node, staying, number);
+        if (reason.empty()) reason = why_links_need(status, staying, number);
         for (auto quorum = quorums.begin(); reason.empty() && quorum != quorums.end(); ++quorum)
             reason = cluster::why_group_needs(*quorum, number);
     }
