@@ -35,6 +35,7 @@ namespace phantomdb::test::groups {
     X(unknown_aborted, "commits with an unknown outcome that were not made") \
     X(recovery, "commits that a participant recovered") \
     X(refusal, "refusals of a commit that was not prepared") \
+    X(refused_outcome, "outcomes that were refused after the loss of a participant") \
     X(prepared_abort, "aborts after a prepare") \
     X(forgotten_record, "commit records that were deleted") \
     X(move, "moves of a shard") \
@@ -47,6 +48,7 @@ namespace phantomdb::test::groups {
     X(crash_in_commit, "crashes of a session's node during its commit") \
     X(pause, "paused processes") \
     X(partition, "partitions") \
+    X(long_fault, "partitions and pauses that lasted for minutes") \
     X(clock_jump, "jumps of a wall clock") \
     X(lost_message, "lost messages") \
     X(late_message, "late messages") \

@@ -31,6 +31,7 @@ public:
         for (recorded_transaction const& transaction : transactions_) {
             for (recorded_read const& read : transaction.reads) check_read(transaction, read);
             if (is_applied(transaction)) check_locks(transaction);
+            if (transaction.level == mvcc::isolation::serializable) check_real_time_order(transaction);
             count(transaction);
         }
         check_isolation();
@@ -222,6 +223,19 @@ private:
             if (other.statement == read.statement && written != commit.places.end() &&
                 place_of(other.key, other.version, written->second) == rows_.at(other.key).size())
                 fail("a statement sees part of a transaction", transaction, other.key);
+        }
+    }
+
+    /// A SERIALIZABLE snapshot that shows a commit includes all that a client knew of before that commit began.
+    void check_real_time_order(recorded_transaction const& reader) const {
+        for (recorded_read const& read : reader.reads) {
+            std::size_t const place = read.time != 0 ? place_at(read.key, read.time) : 0;
+            if (place == 0) continue;
+            std::uint64_t const later_began = writer_of(rows_.at(read.key)[place]).commit_began;
+            for (std::size_t earlier = 0; earlier < commits_.size(); ++earlier) {
+                if (known_at_[earlier] < later_began && commits_[earlier].time >= read.time)
+                    fail("a snapshot shows a later commit without T" + std::to_string(earlier), reader, read.key);
+            }
         }
     }
 

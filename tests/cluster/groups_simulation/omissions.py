@@ -41,10 +41,10 @@ OMISSIONS: dict[str, list[Edit]] = {
         replace("oracle.ipp", "node_.root().close_below(time, epoch)",
                 "OMIT ? node_.root().history().position() : node_.root().close_below(time, epoch)")],
     "snapshot_from_own_clock": [
-        replace("snapshot.ipp", "issued_time const issued = node_.times().issue_shared();",
+        replace("snapshot.ipp", "issued_time const issued = ordered ?",
                 "if (OMIT) node_.time().raise(std::max(node_.time().now() + 1, node_.root().shard().wall_time()));"
                 "issued_time const issued ="
-                " OMIT ? issued_time{node_.time().now(), node_.root().history().position()} : node_.times().issue_shared();")],
+                " OMIT ? issued_time{node_.time().now(), node_.root().history().position()} : ordered ?")],
     "joins_request_in_flight": [
         replace("oracle.ipp", "first_usable = last_sent_ + 1;", "first_usable = last_sent_ + (OMIT && last_ended_ < last_sent_ ? 0 : 1);")],
     # One oracle has issued every time that a session can name. The nearest omission is not to go above those times.
@@ -61,7 +61,7 @@ OMISSIONS: dict[str, list[Edit]] = {
     "outcome_does_not_raise_time": [
         ignore_time_of("outcome"),
         skip("replica_orders.ipp", "node_.time().raise(request.commit_time.value_or(0));")],
-    "new_leader_skips_oracle": [skip("replica_orders.ipp", "node_.times().issue();")],
+    "new_leader_skips_oracle": [skip("replica_orders.ipp", "node_.await_root(node_.times().issue().barrier);")],
 
     # ---- reads ----
     "read_ignores_entries_in_flight": [replace("replica.ipp", "await_position(proposed,", "await_position(OMIT ? 0 : proposed,")],
@@ -118,7 +118,7 @@ OMISSIONS: dict[str, list[Edit]] = {
     "lock_trusts_the_map": [
         falsify("replica_orders.ipp", "stored_number(newest, ownership_key(claim.number)) != claim.generation")],
     "validation_ignores_owner": [skip("transaction_commit.ipp", "for (shard_claim const& claim : read.claims)")],
-    "hand_over_without_lock": [skip("mover.ipp", "lock_out_writers(transaction, change, shards);")],
+    "hand_over_without_lock": [skip("mover.ipp", "lock_out_writers(transaction, change, shards, patience);")],
     "hand_over_without_new_time": [skip("transaction_commit.ipp", "if (commit.hands_over()) node_.times().issue();")],
 
     # ---- the rules for short paths, waiting locks, unlocked writes and late messages ----
@@ -134,5 +134,7 @@ OMISSIONS: dict[str, list[Edit]] = {
     "forgotten_commit_counts_as_aborted": [skip("two_phase.ipp", "if (process == finished_below.end()) expired[")],
     "lost_commit_counts_as_aborted": [
         replace("history.ipp", "if (mark.ends_with(", "if (!OMIT && mark.ends_with(")],
+    "outcome_passes_loss": [replace("replica_orders.ipp", "> known_losses)", "> known_losses && !OMIT)")],
+    "serializable_skips_barrier": [replace("snapshot.ipp", "= needs_barrier_ ?", "= !OMIT && needs_barrier_ ?")],
     "open_snapshots_are_not_reported": [skip("snapshot_reports.ipp", "needs.times.insert(one.time);")],
 }

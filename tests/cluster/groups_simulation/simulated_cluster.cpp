@@ -180,8 +180,28 @@ void simulated_cluster::inject_fault(node_process* victim, group_id target) {
     }
 }
 
+void simulated_cluster::inject_long_fault(std::uint64_t duration_ms) {
+    enum class shape : std::uint8_t { link, one_way_link, no_output, no_input, suspension };
+    using enum shape;
+    shape const chosen = world_.pick({link, one_way_link, no_output, no_input, suspension});
+    node_id const node = 1 + world_.random.below(world_.plan.nodes), neighbor = node % world_.plan.nodes + 1;
+    world_.trace("node ", node, " has a long fault of shape ", static_cast<int>(chosen), " for ", duration_ms, " ms");
+    world_.count(event::long_fault);
+    if (chosen == suspension) processes_.at(node)->domain().paused_until = world_.clock.now() + duration_ms;
+    if (chosen == link || chosen == one_way_link) world_.cut(node, neighbor, duration_ms);
+    if (chosen == link) world_.cut(neighbor, node, duration_ms);
+    for (node_id peer = 1; peer <= world_.plan.nodes; ++peer) {
+        if (peer != node && chosen == no_output) world_.cut(node, peer, duration_ms);
+        if (peer != node && chosen == no_input) world_.cut(peer, node, duration_ms);
+    }
+}
+
 node_process* simulated_cluster::elect(group_id group) {
     groups_[group].elect(0);
+    return leader_of(group);
+}
+
+node_process* simulated_cluster::leader_of(group_id group) const {
     return groups_[group].leader() != nullptr ? processes_.at(groups_[group].leader()->node()) : nullptr;
 }
 

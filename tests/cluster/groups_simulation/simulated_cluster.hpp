@@ -25,8 +25,11 @@ public:
     /// which may be null.
     void inject_fault(node_process* victim, group_id target);
 
+    /// Cuts one link in one or both directions, cuts off a node in one direction, or suspends a process.
+    void inject_long_fault(std::uint64_t duration_ms);
     /// Elects a leader of the group, and returns its process, or null if the group has none.
     node_process* elect(group_id group);
+    node_process* leader_of(group_id group) const;
 
     /// Returns what keeps the cluster from being idle, or nothing. `with_records` also counts commit records.
     std::optional<std::string> unfinished_work(bool with_records) const;

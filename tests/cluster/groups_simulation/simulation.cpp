@@ -2,6 +2,7 @@
 #include "cluster/groups_simulation/simulation.hpp"
 
 #include "cluster/groups_simulation/judge.hpp"
+#include "cluster/groups_simulation/lost_participant.hpp"
 #include "cluster/groups_simulation/moves.hpp"
 #include "cluster/groups_simulation/simulated_cluster.hpp"
 #include "cluster/groups_simulation/workload.hpp"
@@ -35,6 +36,7 @@ scenario draw_scenario(world& context) {
     if (random.chance(1, 2)) plan.limits.pages.first_page_bytes = plan.limits.pages.page_bytes = 20;
     plan.limits.pages.write_slots = 1;
     plan.has_fast_timers = plan.has_faults && random.chance(1, 6);
+    plan.has_long_fault = plan.has_faults && random.chance(1, 25);
     return plan;
 }
 
@@ -51,6 +53,7 @@ public:
             if (burst > 0) run_for(world_.random.below(world_.pick<std::uint64_t>({100, 1000, 2500})));
             run_burst(static_cast<std::int64_t>(40 / bursts / world_.plan.clients));
         }
+        if (world_.plan.has_long_fault) run_through_long_fault();
         world_.is_faulty = false;
         settle(false);
         commit_again();
@@ -58,6 +61,7 @@ public:
         replayed_logs const logs = replay(world_, cluster_.groups());
         judge(world_, history_, logs);
         cluster_.compare_stores(logs);
+        if (!world_.plan.has_faults && world_.plan.groups > 3) lose_participant();
     }
 
     /// Returns false if a task does not end although its process has stopped.
@@ -104,6 +108,27 @@ private:
         plan_fault(nullptr, static_cast<group_id>(world_.random.below(world_.plan.groups)), 200);
         if (!run_until([&] { return busy_clients_ + busy_movers_ == 0; }))
             throw violation(busy_clients_ > 0 ? "a client does not finish" : "a move does not finish");
+    }
+
+    void lose_participant() {
+        node_process* const process = cluster_.any_running_process();
+        ++busy_clients_;
+        process->run([=, this] {
+            catch_violations([&] { race_outcome_with_loss(world_, cluster_, *process); });
+            --busy_clients_;
+        });
+        if (!run_until([&] { return busy_clients_ == 0; })) throw violation("a client does not finish");
+    }
+
+    /// The fault begins amid one burst, and a second one runs after the records of silent processes have expired.
+    void run_through_long_fault() {
+        constexpr std::uint64_t duration_ms = 130'000, second_burst_ms = 70'000, latest_start_ms = 50;
+        std::uint64_t const start = world_.clock.now() + world_.random.below(latest_start_ms);
+        world_.clock.after(nullptr, start - world_.clock.now(), [this] { cluster_.inject_long_fault(duration_ms); });
+        for (std::uint64_t const end : {start + second_burst_ms, start + duration_ms}) {
+            run_burst(3);
+            run_for(end - std::min(end, world_.clock.now()));
+        }
     }
 
     /// It makes one move after another while clients run.
@@ -230,6 +255,10 @@ private:
     void on_step(node_process& process, recorded_transaction const& record, row_key key) {
         group_id const group = process.node().map()->group_of(key.bytes());
         plan_fault(&process, group, (record.commit_began != 0 ? 4 : 1) * world_.plan.delay_ms);
+        bool const is_reader = record.level == mvcc::isolation::serializable && record.effects.locked_versions.empty();
+        if (is_reader && world_.plan.clients > 1 && world_.plan.levels == level_mix::mixed &&
+            record.client < world_.plan.clients)
+            overwrite_in_turn(process);
         if (record.commit_began != 0) maybe_lose_answers(process.id());
         if (record.commit_began != 0) return plan_fault(&process, group, 4 * world_.plan.delay_ms);
         if (!world_.is_faulty || key.of == table::catalog || !record.effects.locked_versions.empty() ||
@@ -272,6 +301,14 @@ private:
         world_.clock.sleep(20 * world_.plan.delay_ms);
     }
 
+    /// While a reader waits, its own node commits one write, and then the leader of another row commits a second one.
+    void overwrite_in_turn(node_process& process) {
+        for (bool const is_first : {true, false}) {
+            row_key const key{table::items, static_cast<unsigned>(world_.random.below(world_.plan.rows))};
+            start_overwriting(key,
+                              is_first ? &process : cluster_.leader_of(process.node().map()->group_of(key.bytes())));
+        }
+    }
     void start_looking(row_key key, node_process* preferred) {
         start_transaction(
             world_.plan.clients, [this, key](session& client) { return look_at_row(world_, client, key), true; }, [] {},

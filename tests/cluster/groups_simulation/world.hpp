@@ -40,6 +40,7 @@ struct scenario {
     std::uint64_t delay_ms = 0;        ///< A message usually takes up to this long.
     cluster::group_limits limits;
     bool has_fast_timers = false;  ///< The other nodes expire records as if `slow_node` had been suspended.
+    bool has_long_fault = false;   ///< A link or a process fails for minutes, while bursts of transactions go on.
     static constexpr node_id slow_node = 2;
 
     cluster::group_limits limits_of(node_id node) const {
