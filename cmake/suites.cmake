@@ -3,7 +3,7 @@
 set(PHANTOMDB_TIME_FACTOR 1 CACHE STRING "Multiplies the time limits of tests, for slow machines and sanitizers")
 
 # tools/test builds these before it starts ctest. The test build.programs builds the other targets while the first tests run.
-set(first_targets phantomd phantomsql stalling_disk test_sql)
+set(first_targets phantomd phantomsql stalling_disk faulty_host test_sql)
 set(needs_file "${PROJECT_BINARY_DIR}/test_needs.txt")
 file(WRITE "${needs_file}" "")
 add_custom_target(test_programs)  # Builds what the quick and default tiers need.
@@ -63,7 +63,7 @@ function(add_script_suite name tier script)
         set(script_ARGUMENTS "${PROJECT_BINARY_DIR}")
     endif()
     if(NOT script_NEEDS AND NOT "NEEDS" IN_LIST script_KEYWORDS_MISSING_VALUES)
-        set(script_NEEDS phantomd phantomsql stalling_disk)
+        set(script_NEEDS phantomd phantomsql stalling_disk faulty_host)
     endif()
     foreach(option TIMEOUT LOCK COST ENVIRONMENT NEEDS)
         if(script_${option})

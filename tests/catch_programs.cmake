@@ -39,6 +39,11 @@ add_library(stalling_disk MODULE support/stalling_disk/stalling_disk.cpp)
 target_link_libraries(stalling_disk PRIVATE phantomdb_strict ${CMAKE_DL_LIBS})
 set_target_properties(stalling_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
 
+# Preloaded into servers, a wrong clock and broken links.
+add_library(faulty_host MODULE support/faulty_host/faulty_host.cpp)
+target_link_libraries(faulty_host PRIVATE phantomdb_strict ${CMAKE_DL_LIBS})
+set_target_properties(faulty_host PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}")
+
 # Generates statements and compares what two servers answer: for test_compare, and for the program in compare/program.
 join_subfolders(compare comparison_sources)
 add_library(statement_comparison STATIC ${comparison_sources})

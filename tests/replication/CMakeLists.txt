@@ -24,9 +24,12 @@
 # replication.lost_groups     groups with one replica lose their node or their files; lock waits in groups of other nodes.
 # replication.point_in_time   the WAL archive of a cluster through kills and moves; restores from it, and what they refuse.
 # replication.commit_outcomes   a commit that reports 40001 after a failover was not made, and no statement is applied twice.
+# replication.host_faults     a broken link is relayed, and a wrong clock does not move the cluster's time.
+# replication.group_order     SERIALIZABLE snapshots and sequences agree with real time; moves and splits let writers end.
+# replication.group_rebuilds  the check before a node stops; groups are rebuilt from one replica, and the others fenced.
 add_server_suites(default point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_sagas
                   group_readers group_transactions group_hosts lost_groups feeds subscriptions nodes any_node regions shards legacy_shards
-                  remote_rows pipelines spread reservations amounts logical commit_outcomes)
+                  remote_rows pipelines spread reservations amounts logical commit_outcomes host_faults group_order group_rebuilds)
 
 # replication.group_kills       large and prepared transactions in three Raft groups through kills and moves.
 # replication.rolling_upgrade   a cluster of release b736400 is upgraded node by node.

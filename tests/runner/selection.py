@@ -9,7 +9,7 @@ import re
 import subprocess
 
 TIERS = ("quick", "default", "long")  # Each tier includes those before it.
-FIRST_TARGETS = ("phantomd", "phantomsql", "stalling_disk", "test_sql")  # cmake/suites.cmake has the same list.
+FIRST_TARGETS = ("phantomd", "phantomsql", "stalling_disk", "faulty_host", "test_sql")  # cmake/suites.cmake has the same list.
 
 # Unless a regular expression names the tests, ASan runs the quick tier and these, and TSan runs only its list.
 ALSO_UNDER_ASAN = r"mvcc\.|storage\.|fuzz\.|parquet\.fuzzing$"
@@ -17,6 +17,7 @@ UNDER_TSAN = "|".join(
     [
         r"env\.|mvcc\.|server\.|sql_connection\.",
         r"replication\.(group_transactions|group_sagas|rebalancing|point_in_time)$",  # Raft groups, shard moves and archiving
+        r"replication\.(host_faults|group_order|group_rebuilds)$",  # Tunnels, snapshot barriers and fences
         r"columnar\.parallel$|recovery\.backups$|security\.encryption$|c_api\.contract$",
     ]
 )
