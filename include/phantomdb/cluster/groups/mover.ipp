@@ -202,7 +202,6 @@ void shard_mover::apply(map_change change) {
     auto const after = map_after(*change.base, writes);
     std::set<std::uint64_t> const shards = shards_to_lock(change, *after);
 
-    await_open_writers(change, shards);  // Otherwise each postponed attempt would copy all rows again.
     move_fence fence = new_fence();
     move_copier copier(node_, fence, limits_, change, *after, copied_bytes_);
     copier.require_current(*node_.map());
