@@ -9,7 +9,7 @@ import subprocess
 import time
 
 import stage
-from faulty_cluster import KEYS, FaultyCluster
+from faulty_cluster import KEYS, TABLE, FaultyCluster
 from stage import PHANTOMD, Client, psql, scaled
 
 STOPPABLE = "select node from phantom.stop_checks where can_stop"
@@ -89,12 +89,16 @@ class GroupRebuilds(FaultyCluster):
         # The other row's group keeps a majority, so it loses nothing.
         [there] = self.retry(1, f"select min(id) {KEYS} where not g.nodes @> array{lost}::int8[]")
         self.retry(1, f"begin; update t set n = 9 where id = {held}; prepare transaction 'open'")
+        for table in ("widened", "emptied", "earlier"):
+            self.retry(1, TABLE.replace(" t ", f" {table} ").replace("400), 0", "400), 7"))
+        self.retry(1, "alter table earlier alter n type real")
         self.await_health()
         time.sleep(1)  # The survivor receives the outcome of the PREPARE.
         self.nodes[survivor].stop()
         self.retry(lost[0], "rollback prepared 'open'")
         self.retry(lost[0], f"update t set n = 5 where id in ({here}, {there})")
         self.retry(lost[0], "create table if not exists later (id int primary key)")
+        self.retry(lost[0], "alter table widened alter n type real; truncate emptied")
         for number in lost:
             self.nodes.pop(number).kill()
         self.nodes[survivor].launch()
@@ -105,7 +109,14 @@ class GroupRebuilds(FaultyCluster):
         reset = "select phantom.reset_lost_shard(shard) from phantom.shards where raft_group = 1"
         self.nodes[survivor].wait(lambda: "would delete the replica" in psql(self.nodes[survivor], reset).stderr, scaled(100))
 
+        plan = "select phantom.rebuild_plan()"
+        self.assertIn("public.widened was truncated or rewritten", "".join(self.retry(survivor, plan)))
         report = self.rebuild()
+        self.assertIn("missed a truncation or rewrite of public.widened", report)
+        self.assertIn(report.strip(), "\n".join(self.retry(survivor, plan)))
+        self.assertTrue(list(self.folder.glob("node*/data/fenced-1-rows-*")))
+        rewritten = "select distinct n from widened; select count(*) from emptied; select sum(n) from earlier"
+        self.assertEqual(self.retry(survivor, rewritten), ["7", "0", "2800"])
         self.assertIn(f"lacks its part in group 1. Elsewhere it wrote public.t ({there}).", report)
         self.assertEqual(self.retry(survivor, "select id from t where n <> 0"), [there], report)
         writes = "set lock_timeout = 5000; update t set n = 2; insert into later select id from t on conflict do nothing"

@@ -177,7 +177,7 @@ std::string root_role::judge_greeting(hello const& said) {
         return "the earlier directory of node " + std::to_string(number_of(said.from)) +
                " has the only copy of a shard, or one that its Raft group needs now: start with that, or give it up by "
                "phantom.remove_node(" +
-               std::to_string(number_of(said.from)) + ", true)";
+               std::to_string(number_of(said.from)) + ", true); phantom.rebuild_plan() shows what can be saved";
     }
     if (said.newest_protocol < first_protocol_with_calls && replica_->machine().has_shards())
         return "this cluster has shards, which that version of PhantomDB does not support";

@@ -28,7 +28,7 @@ struct trace_request {
 struct traced_commit {
     group_time time = 0;
     std::vector<group_id> participants;
-    std::vector<std::string> keys;  ///< These are the first few that it wrote in the replica's group.
+    std::vector<std::string> keys;  ///< The first few of each object that it wrote in the replica's group.
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
@@ -40,15 +40,19 @@ struct commit_trace {
     group_time last_entry = 0;                  ///< The time of the last applied entry.
     group_time oldest_undecided = newest_time;  ///< The least vote of the commits that are still prepared.
     group_time complete_from = 0;  ///< The log has the outcomes of all commits with this time or a later one.
+    std::uint64_t schema_version = 0;
     std::map<commit_id, traced_commit> commits;
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & last_entry & oldest_undecided & complete_from & commits;
+        archive & last_entry & oldest_undecided & complete_from & schema_version & commits;
     }
 };
 
 /// Reads all applied entries that the replica keeps. The replica need not have a leader.
 commit_trace trace_commits(group_replica const& replica, trace_request const& request);
+
+/// Writes all keys of the replica to a new file in its node's data directory, and returns the file's name.
+std::string save_raw_copy(group_replica const& replica);
 
 }  // namespace phantomdb::cluster

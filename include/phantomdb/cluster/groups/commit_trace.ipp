@@ -3,9 +3,12 @@
 
 #include <phantomdb/cluster/groups/commit_trace.hpp>
 
+#include <phantomdb/cluster/groups/feed_rows.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/storage/image.hpp>
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
 
 namespace phantomdb::cluster {
@@ -17,8 +20,12 @@ void trace_entry(storage::write_batch const& batch, trace_request const& request
     std::optional<commit_id> id;
     commit_record record;
     std::vector<std::string> keys;
+    std::map<std::uint32_t, std::size_t> counts;
+    std::string const definitions = mvcc::notice_prefix(mvcc::notice_kind::definition);
     auto const on_key = [&](std::string_view key) {
-        if (is_user_key(key) && keys.size() < most_keys) keys.emplace_back(key);
+        bool const is_telling = is_user_key(key) || is_outcome_key(key) ||
+                                schema::saga_tag_of(key) == schema::saga_record_tag || key.starts_with(definitions);
+        if (is_telling && ++counts[storage::object_of(key)] <= most_keys) keys.emplace_back(key);
     };
     auto const on_put = [&](std::string_view key, std::string_view value) {
         on_key(key);
@@ -41,6 +48,7 @@ commit_trace trace_commits(group_replica const& replica, trace_request const& re
     commit_trace trace;
     group_moment const newest = replica.history().newest();
     trace.last_entry = stored_number(newest.base, group_key(group_key_kind::time));
+    trace.schema_version = stored_number(newest.base, group_key(group_key_kind::schema_version));
     for (auto const& commit : newest.prepared) {
         auto const record = newest.base.get(commit->id.record_key());
         PHANTOMDB_ASSERT(record.has_value());
@@ -56,6 +64,15 @@ commit_trace trace_commits(group_replica const& replica, trace_request const& re
         trace_entry(storage::write_batch::from_bytes(std::string(bytes)), request, trace);
     });
     return trace;
+}
+
+std::string save_raw_copy(group_replica const& replica) {
+    storage::database_snapshot const content = replica.shard().stored();
+    std::string name = "fenced-" + std::to_string(replica.group()) + "-rows-" + std::to_string(content.lsn());
+    // The replica is in groups/GROUP/SERIAL.
+    auto const directory = std::filesystem::path(replica.shard().directory()).parent_path().parent_path().parent_path();
+    storage::write_image(replica.shard().environment(), (directory / name).string(), content);
+    return name;
 }
 
 }  // namespace phantomdb::cluster

@@ -32,10 +32,13 @@ inline std::string_view name_of(group_health health) {
 
 /// Returns the nodes whose replicas vote now, as far as that is known.
 inline std::set<raft::node_id> holding_nodes(group_record const& record, group_facts const& facts) {
+    std::set<raft::node_id> const* voters = facts.actual ? &facts.actual->voters : &record.voters;
+    for (auto const& [id, known] : facts.known_voters) {
+        if (!facts.actual && number_of(id) == number_of(facts.leader)) voters = &known;  // A change is under way.
+    }
     std::set<raft::node_id> nodes;
     for (auto const& [id, node] : record.replicas) {
-        if ((facts.actual ? facts.actual->voters : record.voters).contains(id) && !facts.lost.contains(id))
-            nodes.insert(node);
+        if (voters->contains(id) && !facts.lost.contains(id)) nodes.insert(node);
     }
     return nodes;
 }

@@ -159,7 +159,8 @@ enum class group_request_kind : std::uint8_t {
     record_after_loss,   ///< `record_request`; `commit_record`
     outcome_after_loss,  ///< `outcome_request`, and the number of participants that are given up; as for `outcome`
 
-    trace,  ///< `trace_request`; `commit_trace`. Any replica serves it.
+    trace,     ///< `trace_request`; `commit_trace`. Any replica serves it.
+    raw_copy,  ///< nothing; the result of `save_raw_copy`
 };
 
 struct group_request {

@@ -108,6 +108,7 @@ void group_node::add_handlers() {
     serve(trace, [](group_replica& replica, body_type body, cancel_type) {
         return pack(trace_commits(replica, unpack<trace_request>(body)));
     });
+    serve(raw_copy, [](group_replica& replica, body_type, cancel_type) { return save_raw_copy(replica); });
     serve(mark, [](group_replica& replica, body_type body, cancel_type) {
         auto const request = unpack<mark_request>(body);
         if (replica.require_leader() < request.epoch) throw not_served_here();

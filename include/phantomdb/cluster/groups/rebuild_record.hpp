@@ -3,8 +3,12 @@
 ///
 ///     18 · 'n' · 'r' · u64 group                  →  `rebuild_record`, of the group's last rebuild
 ///     18 · 'n' · 'c' · u64 process · u64 number   →  the time of a commit whose outcome a survivor may lack
+///     18 · 'n' · 't'                              →  the text that the last rebuild returned
 ///
 /// These keys are outside the map, because an undecided commit may hold the map's lock until the group works again.
+/// Every group also stores this key, by which a rebuild finds rows that are obsolete or have another layout:
+///
+///     18 · 'n' · 'e' · u32 object                 →  the schema version of its last truncation or rewrite
 #pragma once
 
 #include <phantomdb/cluster/groups/keys.hpp>
@@ -26,18 +30,22 @@ struct rebuild_record {
     raft::term_number term = 0;             ///< The survivor changes its membership in this term.
     group_time gap_from = 0, gap_to = 0;    ///< Commits with times in this range may be missing.
     group_time last_entry = 0;              ///< The survivor had applied no commit with a later time.
+    std::uint64_t schema_version = 0;       ///< The survivor had applied at least this version.
 
     bool fences(raft::node_id id) const { return id != survivor && (id >> 32) <= last_replica; }
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & stage & survivor & last_replica & term & gap_from & gap_to & last_entry;
+        archive & stage & survivor & last_replica & term & gap_from & gap_to & last_entry & schema_version;
     }
 };
 
 inline std::string rebuild_key(group_id group) {
     return group_key(group_key_kind::last_number) + 'r' + big_endian(group);
 }
+inline std::string rebuild_report_key() { return group_key(group_key_kind::last_number) + 't'; }
+inline std::string rewrite_prefix() { return group_key(group_key_kind::last_number) + 'e'; }
+inline std::string rewrite_key(std::uint32_t object) { return rewrite_prefix() + storage::object_prefix(object); }
 inline std::string recovered_outcome_prefix() { return group_key(group_key_kind::last_number) + 'c'; }
 
 template <class Snapshot>

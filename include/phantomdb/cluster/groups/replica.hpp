@@ -63,6 +63,9 @@ public:
     /// See `state_machine::hold_writers`. The root group's host does this by itself.
     bool hold_writers(bool holds);
 
+    /// Must be called before a replica takes part in a group whose rebuild is unfinished.
+    void note_rebuild() { may_be_rebuilding_ = true; }
+
     // ---- for the node ----
 
     group_id group() const { return group_; }
@@ -117,6 +120,8 @@ private:
     order_status check_locked(lock_order const& order, lock_result& result, mvcc::interrupt const* cancel);
     commit_result prepare(group_caller const& caller, commit_order const& order, mvcc::commit_request request);
     std::optional<commit_record> stored_record(commit_id id) const;
+    /// Until its rebuild is finished, a group may have outdated rows, so it serves no shard.
+    bool is_rebuilding() const;
     /// A new leader must hear the oracle before it commits, because its predecessor may have served later snapshots.
     void require_time(std::uint64_t epoch);
 
@@ -129,7 +134,7 @@ private:
     std::unique_ptr<load_meter> const load_;
     // These count the lock orders that give way in a deadlock.
     std::atomic<std::uint64_t> yielding_orders_{0}, ended_yielding_orders_{0};
-    std::atomic<bool> has_history_{false};
+    std::atomic<bool> has_history_{false}, may_be_rebuilding_{false};
     std::atomic<raft::term_number> leading_term_{0};
     std::atomic<std::uint64_t> timed_epoch_{0};
     // The root group's host has its own participant, so these two are null there.

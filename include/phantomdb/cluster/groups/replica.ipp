@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/groups/load_meter.hpp>
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
 #include <phantomdb/cluster/groups/replica_surroundings.hpp>
 #include <phantomdb/cluster/groups/saga_groups.hpp>
@@ -117,6 +118,10 @@ std::uint64_t group_replica::require_leader() const {
     return epoch;
 }
 
+bool group_replica::is_rebuilding() const {
+    return may_be_rebuilding_ && find_unfinished_rebuild(node_.root().shard().stored(), group_);
+}
+
 // ---- reads ----
 
 storage::lsn_type group_replica::close_below(group_time time, std::uint64_t epoch) {
@@ -175,6 +180,7 @@ resolved_moment group_replica::resolve(opened_moment const& opened, wanted_keys 
 
 read_result group_replica::read(opened_moment const& opened, read_request const& request,
                                 mvcc::interrupt const* cancel) const {
+    if (!request.claims.empty() && is_rebuilding()) throw not_served_here();
     // A snapshot with a time has the schema version and the map of that time, so it need not wait for their changes.
     bool const reads_version = opened.time == newest_time;
     std::string const version_key = group_key(group_key_kind::schema_version);

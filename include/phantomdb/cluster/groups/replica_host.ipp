@@ -207,7 +207,7 @@ private:
             for (auto const& [group, local] : replicas_) {
                 auto const rebuild = find_rebuild(root, group);
                 if (local.running != nullptr && !(rebuild && rebuild->fences(local.id)))
-                    local.running->role().follow_rebuild(rebuild, asked_at);
+                    local.running->follow_rebuild(rebuild, asked_at);
             }
             return lease_interval;
         } catch (std::exception const&) {
@@ -322,7 +322,7 @@ private:
         record(std::move(roster));
         if (auto const attach = settings().attach_archive)
             opened->keep_for_archive(attach(self.group, *opened->shard()));
-        opened->start(read_timeout_);
+        opened->start(read_timeout_, rebuild && rebuild->stage != rebuild_stage::finished);
         return opened;
     }
 

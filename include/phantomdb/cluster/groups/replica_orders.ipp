@@ -201,6 +201,7 @@ lock_result group_replica::take_locks(group_caller const& caller, lock_order con
 
 /// Checks the claims and the reads of an order whose locks are granted, and adds the values of its keys to `result`.
 order_status group_replica::check_locked(lock_order const& order, lock_result& result, mvcc::interrupt const* cancel) {
+    if (!order.claims.empty() && is_rebuilding()) return order_status::moved;  // The caller tries again for a while.
     // The caller's own replica of the root group catches up instead, and an order with reads has its values.
     bool const sends_rows = group_ != root_group && !order.reads;
     auto const granted = std::span(order.keys).first(sends_rows ? result.granted : 0);

@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/groups/divided_commit.hpp>
 #include <phantomdb/cluster/groups/everywhere_tables.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/staged_parts.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
@@ -17,6 +18,18 @@
 namespace phantomdb::cluster {
 
 namespace {
+
+/// Gives each `rewrite_key` of a DDL commit its version in all groups. The key of a dropped object is erased instead.
+void stamp_rewrites(divided_commit& commit, storage::write_batch const& batch, std::string const& version) {
+    std::string const prefix = rewrite_prefix();
+    auto const stamp = [&](std::string_view key, std::string_view) {
+        if (!key.starts_with(prefix)) return;
+        bool const exists = commit.after->rule_of(storage::object_of(key.substr(prefix.size()))) != nullptr;
+        for (group_id const group : commit.after->ready_groups())
+            exists ? commit.parts[group].batch.put(key, version) : commit.parts[group].batch.erase(key);
+    };
+    batch.for_each(stamp, [](std::string_view) {}, [](std::string_view, std::string_view) {});
+}
 
 error moved_during_commit() {
     return error(errc::serialization_failure, "could not serialize access, because a shard moved during the commit")
@@ -117,6 +130,7 @@ divided_commit distributed_transaction::divide(owner_type& owner, storage::write
         // A group that becomes ready gets the version that the others have.
         std::vector<group_id> const were_ready = commit.before->ready_groups();
         std::string const version = big_endian(metadata.schema_version + (commit.changes.defines ? 1 : 0));
+        if (commit.changes.defines) stamp_rewrites(commit, batch, version);
         for (group_id const group : commit.before != commit.after || commit.changes.defines
                                         ? commit.after->ready_groups()
                                         : std::vector<group_id>()) {

@@ -240,6 +240,7 @@ void verify_not_null(session_context& session, schema::table_descriptor const& t
 
 void erase_all(session_context& session, schema::object_id id) {
     session.transaction()->erase_span(table_begin(id), table_begin(id + 1));
+    note_rewrite(session.shared, *session.transaction(), id);
     if (session.transaction()->latest(codec::split_rows_key))
         session.transaction()->erase_span(codec::chunk_prefix(table_begin(id)),
                                           codec::chunk_prefix(table_begin(id + 1)));

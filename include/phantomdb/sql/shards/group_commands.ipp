@@ -292,12 +292,13 @@ void release_group_replicas(session_context& session, raft::node_id number, bool
         }
         if (is_late || (!survey.facts.at(needy->first).has_leader && waited > election)) {
             std::string const hint =
-                is_running ? "Call phantom.drain_node, and wait until phantom.groups does not "
-                             "name the node any more."
-                           : "Start the nodes that are down. If they are gone for good, "
-                             "phantom.remove_node(" +
-                                 std::to_string(number) +
-                                 ", true) removes it all the same, and phantom.rebuild_plan() shows what can be saved.";
+                is_running
+                    ? "Call phantom.drain_node, and wait until phantom.groups does not "
+                      "name the node any more."
+                    : "Start the nodes that are down. If they are gone for good, "
+                      "phantom.remove_node(" +
+                          std::to_string(number) +
+                          ", true) accepts the loss of its rows. phantom.rebuild_plan() shows what can be saved.";
             throw group_refusal("without " + node_called(number) + ", Raft group " + std::to_string(needy->first) +
                                     " would have no majority",
                                 hint);

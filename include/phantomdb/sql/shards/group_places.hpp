@@ -16,4 +16,7 @@ void update_group_map(instance::shared_state& node, exec::sql_transaction& trans
 void renew_group_rules(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& catalog,
                        schema::table_descriptor const& table);
 
+/// Tells all Raft groups that the transaction erases all keys of a table or index (cluster/groups/rebuild_record.hpp).
+void note_rewrite(instance::shared_state& node, exec::sql_transaction& transaction, schema::object_id object);
+
 }  // namespace phantomdb::sql::ddl

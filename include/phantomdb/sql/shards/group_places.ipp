@@ -1,6 +1,7 @@
 /// @file Implements sql/shards/group_places.hpp.
 #pragma once
 
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/sql/replicated_instance.hpp>
@@ -247,6 +248,11 @@ void update_group_map(instance::shared_state& node, exec::sql_transaction& trans
             if (!index.primary && !known.contains(index.id)) placer.place_index(*table, index);
         }
     }
+}
+
+void note_rewrite(instance::shared_state& node, exec::sql_transaction& transaction, schema::object_id object) {
+    if (node.replicated && node.replicated->groups().map()->rule_of(object) != nullptr)
+        transaction.put(cluster::rewrite_key(object), cluster::big_endian(0));  // The commit fills in the version.
 }
 
 void renew_group_rules(instance::shared_state& node, exec::sql_transaction& transaction, schema::catalog const& catalog,

@@ -7,8 +7,8 @@
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/replica_fence.hpp>
 #include <phantomdb/sql/session/core.hpp>
+#include <phantomdb/sql/shards/rebuild_labels.hpp>
 #include <phantomdb/sql/shards/rebuild_repair.hpp>
-#include <phantomdb/sql/shards/shard_labels.hpp>
 #include <phantomdb/sql/shards/shard_salvage.hpp>
 
 #include <fmt/format.h>
@@ -24,25 +24,8 @@ namespace phantomdb::sql {
 
 namespace {
 
-constexpr std::string_view nothing_to_rebuild = "No Raft group needs a rebuild.";
-
 error rebuild_refusal(std::string message, std::string hint) {
     return error(errc::object_not_in_prerequisite_state, std::move(message)).with_hint(std::move(hint));
-}
-
-std::string group_time_text(cluster::group_time time) {
-    std::string text;
-    append_timestamptz_text(text, static_cast<std::int64_t>(time) + unix_epoch_microseconds, utc_time_zone());
-    return text;
-}
-
-/// Returns a text such as `public.orders (17)`.
-std::string describe_written_key(std::map<schema::object_id, stored_object> const& objects, std::string const& key) {
-    auto const entry = objects.find(storage::object_of(key));
-    if (entry == objects.end()) return codec::is_chunk_key(key) ? "a large value" : "a row of a dropped table";
-    stored_object const& object = entry->second;
-    return quote_name(object.table->schema_name) + '.' + quote_name(object.name()) + ' ' +
-           shard_labels::key_text(object, object.key_parts(), key.substr(schema::id_bytes));
 }
 
 /// Returns nothing while the replica on `host` does not run.
@@ -91,8 +74,9 @@ public:
         if (shared_.replicated->archiver() != nullptr)
             report_.emplace_back(
                 "The WAL archive may no longer continue. Start all nodes with an empty one, and take a backup.");
-        finish();
-        return fmt::to_string(fmt::join(report_, "\n"));
+        std::string report = fmt::to_string(fmt::join(report_, "\n"));
+        finish(report);
+        return report;
     }
 
 private:
@@ -176,6 +160,7 @@ private:
             cluster::commit_trace const survivor = trace(group, {});
             step.record.gap_from = std::min({step.record.gap_from, survivor.last_entry, survivor.oldest_undecided});
             step.record.gap_to = now;
+            step.record.schema_version = std::min(step.record.schema_version, survivor.schema_version);
             step.record.last_entry = survivor.last_entry;
             step.record.stage = cluster::rebuild_stage::forcing;
         }
@@ -187,8 +172,19 @@ private:
         store_records(std::move(outcomes));
     }
 
-    void salvage_moved_shards() {
+    void salvage_shards() {
         shard_salvage const salvage(node_, plan_, [&] { session_.cancel.check(); });
+        rebuild_labels const labels(shared_.catalog.current());
+        for (auto const& [group, step] : plan_.steps) {
+            auto const erased = salvage.erase_outdated(group);
+            for (std::uint32_t const object : erased.objects) {
+                report_.push_back(fmt::format(
+                    "Raft group {} had missed a truncation or rewrite of {}, and now has none of its rows. The file {} "
+                    "on node {} has a raw copy.",
+                    group, labels.object_name(object), erased.raw_copy, cluster::number_of(node_.leader_of(group))));
+                shared_.replica->tell_trouble("rebuild: " + report_.back());
+            }
+        }
         for (auto const& [group, shards] : salvage.run()) {
             report_.push_back(
                 fmt::format("The survivor of Raft group {} predates these shards, which may lack rows of any age if "
@@ -209,7 +205,7 @@ private:
         bool has_salvaged = false;
         await("the leaders of all Raft groups, and for open DDL transactions", [&] {
             try {
-                if (!has_salvaged) salvage_moved_shards();
+                if (!has_salvaged) salvage_shards();
                 has_salvaged = true;
                 rebuild_repair(shared_).commit(plan_);
                 return true;
@@ -243,8 +239,7 @@ private:
 
     void report_gaps() {
         traces const all = trace_all_groups();
-        auto const catalog = shared_.catalog.current();
-        auto const objects = stored_objects(*catalog);
+        rebuild_labels const labels(shared_.catalog.current());
         for (auto const& [group, step] : plan_.steps) {
             if (!all.contains(group)) continue;
             auto incomplete = find_incomplete(all, group, step.record);
@@ -256,11 +251,10 @@ private:
             // A survivor that began with a Raft snapshot may have older commits that are not in its log.
             auto const certain_from = std::min(all.at(group).complete_from, step.record.last_entry + 1);
             for (auto& [commit, keys] : incomplete) {
-                for (std::string& key : keys) key = describe_written_key(objects, key);
-                if (keys.empty()) keys = {"no rows, as is usual for DDL"};
-                report_.push_back(fmt::format(
-                    "  The commit at {} {} its part in group {}. Elsewhere it wrote {}.", group_time_text(commit.first),
-                    commit.first >= certain_from ? "lacks" : "may lack", group, fmt::join(keys, ", ")));
+                report_.push_back(fmt::format("  The commit at {} {} its part in group {}. Elsewhere it wrote {}.",
+                                              group_time_text(commit.first),
+                                              commit.first >= certain_from ? "lacks" : "may lack", group,
+                                              fmt::join(labels.describe(keys), ", ")));
             }
             for (auto const& [other, log] : all) {
                 if (other == group || log.complete_from <= step.record.gap_from) continue;
@@ -271,10 +265,15 @@ private:
         }
     }
 
-    void finish() {
+    void finish(std::string_view report) {
         for (auto& [group, step] : plan_.steps) step.record.stage = cluster::rebuild_stage::finished;
         storage::write_batch batch;
         batch.erase_span(cluster::recovered_outcome_prefix(), codec::prefix_end(cluster::recovered_outcome_prefix()));
+        constexpr std::size_t most_bytes = std::size_t{16} << 20;
+        batch.put(cluster::rebuild_report_key(),
+                  report.size() <= most_bytes
+                      ? std::string(report)
+                      : std::string(report.substr(0, report.rfind('\n', most_bytes))) + "\nThe rest was not stored.");
         store_records(std::move(batch));
     }
 
@@ -304,21 +303,36 @@ void require_lost_nodes(rebuild_plan const& plan, std::set<raft::node_id> const&
 
 std::string describe_rebuild(session_core& session) {
     rebuild_plan const plan(session.shared);
+    rebuild_labels const labels(session.shared.catalog.current());
     std::vector<std::string> lines = describe_lost_groups(plan);
     for (auto const& [group, step] : plan.steps) {
         lines.push_back(
             fmt::format("Raft group {} can be rebuilt from node {}.", group, cluster::number_of(step.host)));
-        if (auto const survivor = ask_for_trace(session, step.host, group, {}))
-            lines.back() += fmt::format(
-                " Its commits since {} may be missing.",
-                group_time_text(std::min({step.record.gap_from, survivor->last_entry, survivor->oldest_undecided})));
+        auto const survivor = ask_for_trace(session, step.host, group, {});
+        if (!survivor) continue;
+        lines.back() += fmt::format(
+            " Its commits since {} may be missing.",
+            group_time_text(std::min({step.record.gap_from, survivor->last_entry, survivor->oldest_undecided})));
+        for (auto const& [object, version] :
+             rewrites_since(session.shared.replicated->groups(), survivor->schema_version))
+            lines.push_back(
+                fmt::format("  {} was truncated or rewritten since then, so ALL its rows in this group may be lost.",
+                            labels.object_name(object)));
     }
     if (!plan.steps.empty()) {
+        if (session.shared.replicated->archiver() != nullptr)
+            lines.emplace_back("The WAL archive may reach further than these replicas, so a restore may lose less.");
         lines.push_back(fmt::format("To confirm{}, run this on node {}: select phantom.rebuild_groups({});",
                                     plan.absent_nodes.empty() ? "" : ", and to remove the named nodes for good",
                                     session.shared.replica->leader().node, fmt::join(plan.absent_nodes, ", ")));
     }
-    return lines.empty() ? std::string(nothing_to_rebuild) : fmt::to_string(fmt::join(lines, "\n"));
+    if (lines.empty()) {
+        lines.emplace_back("No Raft group needs a rebuild.");
+        storage::database_snapshot const root = session.shared.shard->stored();
+        if (auto const report = root.get(cluster::rebuild_report_key()))
+            lines.push_back("The last one reported:\n" + std::string(report->value));
+    }
+    return fmt::to_string(fmt::join(lines, "\n"));
 }
 
 std::string rebuild_groups(session_core& session, std::set<raft::node_id> const& lost_nodes) {

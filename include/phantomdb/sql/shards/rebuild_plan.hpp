@@ -96,7 +96,8 @@ private:
             steps[group] = {{.survivor = id,
                              .last_replica = record.last_replica,
                              .term = term + term_gap,
-                             .gap_from = is_unfinished ? earlier->gap_from : cluster::newest_time},
+                             .gap_from = is_unfinished ? earlier->gap_from : cluster::newest_time,
+                             .schema_version = is_unfinished ? earlier->schema_version : UINT64_MAX},
                             best.host};
         } else {
             return;

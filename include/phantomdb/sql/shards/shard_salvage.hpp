@@ -1,4 +1,4 @@
-/// @file Saves the rows of shards that moved after the last commits of the surviving replicas. Private to the library.
+/// @file Makes up for the moves and rewrites that the survivors of a rebuild have missed. Private to the library.
 #pragma once
 
 #include <phantomdb/cluster/groups/move_fence.hpp>
@@ -11,6 +11,18 @@
 
 namespace phantomdb::sql {
 
+/// Returns the tables and indexes that were truncated or rewritten after this schema version, each with its version.
+inline std::map<std::uint32_t, std::uint64_t> rewrites_since(cluster::group_node const& node,
+                                                             std::uint64_t schema_version) {
+    std::map<std::uint32_t, std::uint64_t> rewrites;
+    storage::database_snapshot const root = node.root().shard().stored();
+    for (auto const map = node.map(); auto const& [object, rule] : map->objects()) {
+        std::uint64_t const version = cluster::stored_number(root, cluster::rewrite_key(object));
+        if (version > schema_version) rewrites[object] = version;
+    }
+    return rewrites;
+}
+
 /// If a shard has moved between two rebuilt groups, the survivor of its old group may have the last copy of its rows.
 /// A salvage copies them to the new group, which serves the shard only after the `rebuild_repair`. It may be repeated.
 class shard_salvage {
@@ -20,6 +32,32 @@ public:
     /// `on_step` is called before each read. What it throws ends the work.
     shard_salvage(cluster::group_node& node, rebuild_plan const& plan, std::function<void()> on_step)
         : node_(node), plan_(plan), map_(node.map()), reader_(node, {}, std::move(on_step)) {}
+
+    struct erased_objects {
+        std::set<std::uint32_t> objects;
+        std::string raw_copy;  ///< This file of the group's leader has the erased keys.
+    };
+
+    /// Erases the keys that predate a rewrite, because they would be read in another layout. It must precede `run`.
+    erased_objects erase_outdated(cluster::group_id group) const {
+        erased_objects erased;
+        cluster::move_transaction transaction(node_, {});
+        for (auto const& [object, version] : rewrites_since(node_, plan_.steps.at(group).record.schema_version)) {
+            cluster::read_request request;
+            request.keys = {cluster::rewrite_key(object)};
+            if (reader_.read(group, request).rows.front().value >= cluster::big_endian(version)) continue;
+            storage::write_batch& writes = transaction.groups.writes_in(group);
+            for (std::uint32_t const part : {object, object | codec::chunk_object_bit})
+                writes.erase_span(storage::object_prefix(part), storage::object_end(part));
+            writes.put(request.keys.front(), cluster::big_endian(version));
+            if (!reader_.read_page(group, {storage::object_prefix(object), storage::object_end(object)}, 1)
+                     ->rows.empty())
+                erased.objects.insert(object);
+        }
+        if (!erased.objects.empty()) erased.raw_copy = node_.ask(group, cluster::group_request_kind::raw_copy, {});
+        transaction.groups.commit(transaction.owner, {}, nullptr);
+        return erased;
+    }
 
     /// Returns the shards that the map gives to a rebuilt group, and that the group does not know.
     std::map<cluster::group_id, shard_numbers> run() const {
@@ -39,8 +77,8 @@ public:
 private:
     bool is_known(cluster::group_shard const& shard) const {
         cluster::read_request request;
-        request.claims = {{shard.number, shard.generation}};
-        return !reader_.read(shard.group, request).is_moved;
+        request.keys = {cluster::ownership_key(shard.number)};
+        return reader_.read(shard.group, request).rows.front().value == cluster::big_endian(shard.generation);
     }
 
     void copy_object(cluster::group_shard const& shard, std::uint32_t object) const {
