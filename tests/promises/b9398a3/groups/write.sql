@@ -1,0 +1,2 @@
+update customers set balance = balance - id;
+select sum(balance) from customers;
