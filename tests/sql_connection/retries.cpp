@@ -8,7 +8,7 @@ using namespace phantomdb::test;
 using namespace phantomdb::test::program_nodes;
 
 TEST_CASE("work that has committed is not run again") {
-    auto const db = pdb::in_memory<bank>();
+    auto db = pdb::in_memory<bank>();
     db.insert(account{1, 0});
     pdb::connection sql(db);
     std::string const deposit = "update accounts set balance = balance + 1; commit;";
