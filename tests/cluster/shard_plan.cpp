@@ -293,7 +293,7 @@ TEST_CASE("size adds groups and splits shards, which merge when they are small a
     model.picture.shard_size = 15'000;
     model.sample(0, model.uniform());
     model.settle();
-    CHECK(model.open_groups == model.picture.nodes);
+    CHECK(model.open_groups == 5);  // The tables have 300,000 bytes, and a group gets four full shards.
     CHECK(model.map().shards().size() >= 20);
     for (auto const& [group, record] : model.map().groups())
         CHECK(std::ranges::count(model.map().shards(), group, &group_shard::group) >= 2);
