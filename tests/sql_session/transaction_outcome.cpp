@@ -30,7 +30,7 @@ TEST_CASE("a transaction's status says what became of it") {
     one.run("begin");
     one.run("savepoint a");
     std::string const again = one.run("select phantom.transaction_id()").value();
-    CHECK_THROWS(one.run("select 1 / 0"));
+    CHECK(one.run("select 1 / 0").sqlstate == "22012");
     CHECK(status(again) == "in progress");
     one.run("rollback to a");
     CHECK(status(again) == "in progress");
