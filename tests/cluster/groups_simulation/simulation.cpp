@@ -53,6 +53,7 @@ public:
             if (burst > 0) run_for(world_.random.below(world_.pick<std::uint64_t>({100, 1000, 2500})));
             run_burst(static_cast<std::int64_t>(40 / bursts / world_.plan.clients));
         }
+        if (world_.plan.clients > 1 && world_.plan.levels == level_mix::mixed) probe_real_time_order();
         if (world_.plan.has_long_fault) run_through_long_fault();
         world_.is_faulty = false;
         settle(false);
@@ -108,6 +109,17 @@ private:
         plan_fault(nullptr, static_cast<group_id>(world_.random.below(world_.plan.groups)), 200);
         if (!run_until([&] { return busy_clients_ + busy_movers_ == 0; }))
             throw violation(busy_clients_ > 0 ? "a client does not finish" : "a move does not finish");
+    }
+
+    /// This runs without other clients, because their messages would carry the reader's time to all leaders.
+    void probe_real_time_order() {
+        constexpr int probes = 6;
+        for (int probe = 0; probe < probes; ++probe) {
+            row_key const first = any_account();
+            if (auto* const process = cluster_.any_running_process())
+                read_around_two_writes(*process, first, any_account());
+            if (!run_until([&] { return busy_clients_ == 0; })) throw violation("a client does not finish");
+        }
     }
 
     void lose_participant() {
@@ -190,7 +202,7 @@ private:
 
     /// Runs the transaction, usually on the client's last node, and then `next`.
     void start_transaction(unsigned client, statement_list const& statements, std::function<void()> const& next,
-                           node_process* preferred = nullptr) {
+                           node_process* preferred = nullptr, std::optional<mvcc::isolation> level = std::nullopt) {
         if (is_over_) return;
         ++busy_clients_;
         node_process*& last = last_processes_[client];
@@ -200,11 +212,11 @@ private:
         if (process == nullptr) {
             return world_.clock.after(nullptr, 100, [=, this] {
                 --busy_clients_;
-                start_transaction(client, statements, next);
+                start_transaction(client, statements, next, nullptr, level);
             });
         }
         process->run([=, this] {
-            catch_violations([&] { run_transaction(*process, client, statements); });
+            catch_violations([&] { run_transaction(*process, client, statements, level ? *level : draw_level()); });
             --busy_clients_;
             next();
         });
@@ -221,12 +233,13 @@ private:
         return world_.pick({read_committed, repeatable_read, serializable});
     }
 
-    void run_transaction(node_process& process, unsigned client, statement_list const& statements) {
+    void run_transaction(node_process& process, unsigned client, statement_list const& statements,
+                         mvcc::isolation level) {
         recorded_transaction& record = history_.transactions.emplace_back();
         record.number = history_.transactions.size() - 1;
         record.client = client;
         record.process = process.node().process();
-        record.level = draw_level();
+        record.level = level;
         record.began = world_.next_moment();
         world_.trace("T", record.number, " begins on node ", process.id(), " at level ",
                      static_cast<int>(record.level));
@@ -255,10 +268,6 @@ private:
     void on_step(node_process& process, recorded_transaction const& record, row_key key) {
         group_id const group = process.node().map()->group_of(key.bytes());
         plan_fault(&process, group, (record.commit_began != 0 ? 4 : 1) * world_.plan.delay_ms);
-        bool const is_reader = record.level == mvcc::isolation::serializable && record.effects.locked_versions.empty();
-        if (is_reader && world_.plan.clients > 1 && world_.plan.levels == level_mix::mixed &&
-            record.client < world_.plan.clients)
-            overwrite_in_turn(process);
         if (record.commit_began != 0) maybe_lose_answers(process.id());
         if (record.commit_began != 0) return plan_fault(&process, group, 4 * world_.plan.delay_ms);
         if (!world_.is_faulty || key.of == table::catalog || !record.effects.locked_versions.empty() ||
@@ -301,14 +310,26 @@ private:
         world_.clock.sleep(20 * world_.plan.delay_ms);
     }
 
-    /// While a reader waits, its own node commits one write, and then the leader of another row commits a second one.
-    void overwrite_in_turn(node_process& process) {
-        for (bool const is_first : {true, false}) {
-            row_key const key{table::items, static_cast<unsigned>(world_.random.below(world_.plan.rows))};
-            start_overwriting(key,
-                              is_first ? &process : cluster_.leader_of(process.node().map()->group_of(key.bytes())));
-        }
+    /// While a SERIALIZABLE reader waits, its own node writes one row, and then the leader of another row writes that.
+    /// The writers use READ COMMITTED, because its short path does not ask the other leaders for their times.
+    void read_around_two_writes(node_process& process, row_key first, row_key second) {
+        auto const overwrite = [this](row_key key, node_process* writer, std::function<void()> const& next) {
+            auto const statement = [key](session& client) { return overwrite_row(client, key), true; };
+            start_transaction(world_.plan.clients, statement, next, writer, mvcc::isolation::read_committed);
+        };
+        group_id const second_group = process.node().map()->group_of(second.bytes());
+        auto const reader = [=, this, &process](session& client) {
+            client.read(first.of, short_path::none, [&] { client.get(first); });
+            overwrite(first, &process, [=, this] { overwrite(second, cluster_.leader_of(second_group), [] {}); });
+            world_.clock.sleep(40 * world_.plan.delay_ms);
+            client.read(second.of, short_path::none, [&] { client.get(second); });
+            return true;
+        };
+        start_transaction(world_.plan.clients, reader, [] {}, &process, mvcc::isolation::serializable);
     }
+
+    row_key any_account() { return {table::accounts, static_cast<unsigned>(world_.random.below(world_.plan.rows))}; }
+
     void start_looking(row_key key, node_process* preferred) {
         start_transaction(
             world_.plan.clients, [this, key](session& client) { return look_at_row(world_, client, key), true; }, [] {},
