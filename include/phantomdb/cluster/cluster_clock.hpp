@@ -15,7 +15,7 @@
 
 namespace phantomdb::cluster {
 
-/// The parts of a node share one clock, and any thread may use it. Each call compares the own clock anew, so a jump is
+/// The parts of a node share one clock, and any thread may use it. Each call checks the local clock again, so a jump is
 /// never visible. A peer's last sample runs on with the steady clock, so it still counts while that peer is down.
 class cluster_clock {
 public:
