@@ -61,8 +61,9 @@ class GroupRebuilds(FaultyCluster):
         survivor, second = (number for number in self.nodes_of_group_1() if number != leader)
         self.assertEqual(self.retry(1, "update t set n = 1; select phantom.rebuild_plan()"), ["No Raft group needs a rebuild."])
         self.eventually(self.nodes[survivor], f"set phantomdb.read_consistency = salvage; select n from t where id = {key}", ["1"])
-        stranded = self.enterContext(Client(self.nodes[leader]))
-        stranded(f"set phantomdb.on_follower = serve; update t set n = 1 where id = {key}")
+                # Without this option, the node would close the session if it had led the root group before it was cut off.
+        stranded = self.enterContext(Client(self.nodes[leader], options="-c phantomdb.on_follower=serve"))
+        stranded(f"update t set n = 1 where id = {key}")
         self.await_health()
         cut_off = {number: self.nodes.pop(number) for number in sorted((leader, second))}
         self.cut(list(cut_off), list(self.nodes))

@@ -26,8 +26,9 @@ def psql(server, text, database="postgres", user="postgres"):
 class Client:
     """A session that stays. A call gives the lines of the answers, with the SQLSTATE in the place of one that is an error."""
 
-    def __init__(self, server, user="postgres"):
-        command = ["psql", "-XAtq", "-v", "VERBOSITY=sqlstate", f"postgresql://{user}@127.0.0.1:{server.port}/postgres"]
+    def __init__(self, server, user="postgres", options=""):
+        address = f"host=127.0.0.1 port={server.port} dbname=postgres user='{user}'" + (f" options='{options}'" if options else "")
+        command = ["psql", "-XAtq", "-v", "VERBOSITY=sqlstate", address]
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, bufsize=0)
 
     def __enter__(self):
