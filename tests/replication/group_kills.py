@@ -10,6 +10,7 @@ import re
 import time
 
 import stage
+from ledger import SAFE_TO_RETRY, SUCCESS, Ledger, answer_of
 from stage import PHANTOMD, psql, servers
 
 ROWS = 30_000
@@ -38,27 +39,32 @@ class GroupKills(stage.Stage):
 
     def test_kills_leave_no_part_of_a_transaction(self) -> None:
         self.start_groups("max_prepared_transactions=10")
-        self.sql(self.nodes[0], f"create table t (id int primary key, round int); insert into t select generate_series(1, {ROWS}), 0")
-        chance = random.Random(1)
-        update = "set phantomdb.operator_memory = 64; begin; update t set round = round + 1"
-        endings = "commit", "prepare transaction 'p'; commit prepared 'p'"
+        self.sql(self.nodes[0], f"create table t (id int primary key, round bigint); insert into t select generate_series(1, {ROWS}), 0")
+        chance, ledger = random.Random(1), Ledger()
+        # Each attempt increments its own decimal digit, so the rows show how often it was applied.
+        update = "set phantomdb.operator_memory = 64; begin; update t set round = round + {}; {}"
+        endings = "commit", "prepare transaction 'p';\n\\echo prepared\ncommit prepared 'p'"
         start = time.monotonic()
-        self.sql(self.nodes[0], f"{update}; commit")
+        self.sql(self.nodes[0], update.format(1, "commit"))
         seconds = time.monotonic() - start
-        acknowledged = tried = 1
+        ledger.record(0, SUCCESS)
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            for tried in range(2, 12):
-                run = pool.submit(psql, chance.choice(self.nodes), f"{update}; {endings[tried % 2]}")
+            for attempt in range(1, 11):
+                run = pool.submit(psql, chance.choice(self.nodes), update.format(10**attempt, endings[(attempt - 1) % 2]))
                 time.sleep(chance.uniform(0.3, 1.1) * seconds)
                 stage.crash(chance.choice(self.nodes))
-                acknowledged += run.result().returncode == 0
+                answer, was_prepared = answer_of(run.result()), "prepared" in run.result().stdout
+                if was_prepared and answer in SAFE_TO_RETRY:
+                    self.eventually(self.nodes[1], "select gid from pg_prepared_xacts", ["p"])
+                ledger.record(attempt, SUCCESS if was_prepared else answer)  # The loop below commits what is prepared.
                 # A prepared transaction may still appear when its outcome is recovered.
                 deadline = time.monotonic() + 100
                 while psql(self.nodes[0], "set lock_timeout = 500; select from t where id < 30 for update").returncode != 0:
                     self.assertLess(time.monotonic(), deadline)
                     psql(self.nodes[1], "commit prepared 'p'")
                 self.eventually(self.nodes[2], WHOLE, [f"{ROWS}|0"])
-        self.assertIn(int(self.sql(self.nodes[1], "select min(round) from t")[0]), range(acknowledged, tried + 1))
+        [digits] = self.sql(self.nodes[1], "select min(round) from t")
+        ledger.check(lambda: {str(attempt): int(digit) for attempt, digit in enumerate(reversed(digits))})
         self.assertEqual(self.sql(self.nodes[0], "select * from pg_prepared_xacts; select * from phantomdb_check()"), [])
 
     def test_shards_move_beside_large_commits_and_index_builds(self) -> None:

@@ -14,6 +14,7 @@ import threading
 import time
 from collections.abc import Iterator
 
+from ledger import Ledger
 from stage import PHANTOMD, Client, Stage, crash, main, psql, servers
 from tiers import sized
 
@@ -41,6 +42,10 @@ GROUPS = "select count(*) from phantom.groups where raft_group > 0"
 class Rebalancing(Stage):
     options: tuple[str, ...] = servers.STEADY
 
+    def setUp(self) -> None:
+        super().setUp()
+        self.ledger = Ledger()
+
     def launch(self, number: int) -> servers.Phantomd:
         way_in = ["--peers", self.peers] if number <= 3 else ["--join", self.addresses[1], "--cluster-listen", self.addresses[number]]
         self.nodes[number] = servers.Phantomd(PHANTOMD, self.folder / f"node{number}", "--node-id", str(number), *way_in, "--http", "", *self.options)
@@ -51,7 +56,6 @@ class Rebalancing(Stage):
         self.addresses = {number: f"127.0.0.1:{servers.free_port()}" for number in range(1, 7)}
         self.peers = ",".join(f"{number}={self.addresses[number]}" for number in (1, 2, 3))
         self.nodes: dict[int, servers.Phantomd] = {}
-        self.commits = 0
         for node in [self.launch(number) for number in (1, 2, 3)]:
             node.wait_until_ready()
         self.sql(self.nodes[1], TABLES)
@@ -65,39 +69,33 @@ class Rebalancing(Stage):
     def await_spread(self, groups: int) -> None:
         self.eventually(self.nodes[1], SPREAD, [f"{groups}|{'t' if groups > 1 else 'f'}"] * 4)
 
-    def check_rows(self, node: servers.Phantomd, entries: int | None = None) -> None:
+    def check_rows(self, node: servers.Phantomd) -> None:
         self.eventually(node, f"{SUMS}; {MISMATCHES}; {DOCUMENTS}", [*WHOLE, "0", str(ACCOUNTS), *self.documents])
         self.assertEqual(self.sql(node, "select * from phantomdb_check()"), [])
-        [count] = self.sql(node, "select count(*) from entries")
-        self.assertGreaterEqual(int(count), 2 * self.commits)
-        if entries is not None:
-            self.assertEqual(int(count), entries)
+        self.ledger.check(lambda: self.sql(node, "select n from entries where amount < 0"))
+        self.ledger.check(lambda: self.sql(node, "select n from entries where amount > 0"))
 
     @contextlib.contextmanager
     def transferring(self, *numbers: int, may_fail: bool = False, reach: int = ACCOUNTS, pause: float = 0.01) -> Iterator[None]:
         """A client on each of these nodes moves money between accounts that are at most `reach` apart. No sum may be wrong."""
         over = threading.Event()
 
-        def transfer(client: Client) -> bool:
+        def transfer(client: Client) -> None:
             low = random.randrange(1, ACCOUNTS)
             high, number = min(low + random.randint(1, reach), ACCOUNTS), random.getrandbits(62)
             change = "update accounts set balance = balance + {} where id = {}"
-            # If BEGIN failed, each of the other statements would commit by itself.
-            errors = client("begin") or client(f"""{change.format(-5, low)}; {change.format(5, high)};
-                insert into entries values ({low}, {number}, -5), ({high}, {number}, 5); commit""")
+            errors = self.ledger.transact(client, number, f"""{change.format(-5, low)}; {change.format(5, high)};
+                insert into entries values ({low}, {number}, -5), ({high}, {number}, 5)""")
             if random.random() < 0.02:
                 sums = client(SUMS)
                 self.assertTrue(sums == WHOLE or (may_fail and "|" not in "".join(sums)), sums)
             self.assertTrue(may_fail or not errors, errors)
-            return not errors
 
-        def run(node: servers.Phantomd) -> int:
-            commits = 0
+        def run(node: servers.Phantomd) -> None:
             while not over.wait(0.05):
                 with contextlib.suppress(*([OSError] if may_fail else [])), Client(node) as client:
                     while not over.wait(pause):
-                        commits += transfer(client)
-            return commits
+                        transfer(client)
 
         with concurrent.futures.ThreadPoolExecutor(len(numbers)) as pool:
             clients = [pool.submit(run, self.nodes[number]) for number in numbers]
@@ -105,8 +103,9 @@ class Rebalancing(Stage):
                 yield
             finally:
                 over.set()
-        self.commits += sum(client.result() for client in clients)
-        self.assertGreater(self.commits, 0)
+        for client in clients:
+            client.result()
+        self.assertGreater(self.ledger.commits, 0)
 
 
 class Moves(Rebalancing):
@@ -119,7 +118,7 @@ class Moves(Rebalancing):
             # The estimate counts all keys that a group stores, so it would show those that a source has kept.
             self.eventually(node, f"select sum(rows) < {1.15 * ACCOUNTS} from phantom.shard_spans where relation = 'accounts'::regclass", ["t"])
             self.spread_over(2)
-        self.check_rows(self.nodes[3], 2 * self.commits)
+        self.check_rows(self.nodes[3])
         self.eventually(node, GROUPS, ["2"])
 
     def test_moves_respect_open_transactions(self) -> None:
@@ -227,8 +226,8 @@ class Growth(Rebalancing):
             self.eventually(node, f"{GROUPS}; select count(*) from phantom.groups where raft_group > 0 and nodes && '{{4,5,6}}'", ["3", "0"])
             for number in (4, 5, 6):
                 self.assertEqual(psql(self.leader_of([self.nodes[n] for n in (1, 2, 3)]), f"select phantom.remove_node({number})").stderr, "")
-        print(f"{self.commits} transactions, none failed", file=sys.stderr)
-        self.check_rows(node, 2 * self.commits)
+        print(f"{self.ledger.commits} transactions, none failed", file=sys.stderr)
+        self.check_rows(node)
 
     def test_rising_keys_are_spread_by_hash(self) -> None:
         node = self.found()

@@ -32,7 +32,6 @@ class Upgrade(Rebalancing):
         peers = ",".join(f"{number}=127.0.0.1:{servers.free_port()}" for number in range(1, count + 1))
         shared = "--peers", peers, "--http", "", *self.options, *options
         self.nodes = {n: servers.Phantomd(EARLIER, self.folder / f"node{n}", "--node-id", str(n), *shared) for n in range(1, count + 1)}
-        self.commits = 0
         for node in self.nodes.values():
             node.wait_until_ready()
         node = self.lead(1)
@@ -75,7 +74,7 @@ class Upgrade(Rebalancing):
         for node in self.nodes.values():
             self.check_rows(node)
             self.assertEqual(self.sql(node, OTHER_ROWS), ["fr", "100", "500500"])
-        print(f"{self.commits} transfers", file=sys.stderr)
+        print(f"{self.ledger.commits} transfers", file=sys.stderr)
 
     def test_five_nodes_with_three_copies(self) -> None:
         node = self.found_earlier(5, 3)
@@ -122,7 +121,6 @@ class Upgrade(Rebalancing):
         with self.transferring(1, 2, 3):
             self.upgrade(4)
             self.check_converted(3)
-        self.check_rows(self.nodes[4], 2 * self.commits)
         self.check_all_rows()
 
     def test_nodes_are_killed_during_the_conversion(self) -> None:

@@ -18,7 +18,6 @@ EARLIER = pathlib.Path(sys.argv.pop(1)).resolve()
 class Upgrade(Rebalancing):
     def test_nodes_of_both_versions_serve_transactions_over_several_groups(self) -> None:
         self.nodes = dict(enumerate(servers.cluster(EARLIER, self.folder, "--http", "", *self.options), 1))
-        self.commits = 0
         self.sql(self.nodes[1], TABLES)
         self.documents = self.sql(self.nodes[1], DOCUMENTS)
         self.spread_over(3)
