@@ -8,6 +8,7 @@ import socket
 import struct
 import time
 
+from ledger import UNKNOWN, Ledger
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
 
 
@@ -282,7 +283,7 @@ class AnyNode(Stage):
     def test_every_transfer_is_what_its_client_was_told_while_leaders_change_and_die(self):
         self.sql(self.one, "create table accounts (id int primary key, balance int); create table done (id text primary key);"
                            "insert into accounts select i, 100 from generate_series(1, 6) i")
-        told, is_over = {}, False
+        ledger, is_over = Ledger(), False
 
         def transfer(session):
             a, b = sorted(random.sample(range(1, 7), 2))
@@ -290,8 +291,10 @@ class AnyNode(Stage):
             [name] = session(f"begin isolation level {level}; select phantom.transaction_id()")
             failed = len(name) == 5 or session(f"update accounts set balance = balance - 1 where id = {a}; insert into done values ('{name}');"
                                                f"update accounts set balance = balance + 1 where id = {b}")
-            told[name] = "08007"
-            told[name] = "".join(session("commit")) or ("failed" if failed else "committed")
+            if failed:
+                ledger.record(name, "an error before COMMIT")
+            errors = session("commit") if failed else ledger.commit(session, name)
+            self.assertIn(errors, ([], ["40001"], ["57P03"], ["08007"]))
 
         def work(node):
             while not is_over:
@@ -303,8 +306,8 @@ class AnyNode(Stage):
                     time.sleep(0.05)
 
         def await_commits():
-            goal, deadline = list(told.values()).count("committed") + 40, time.monotonic() + 100
-            while list(told.values()).count("committed") < goal:
+            goal, deadline = ledger.commits + 40, time.monotonic() + 100
+            while ledger.commits < goal:
                 self.assertLess(time.monotonic(), deadline)
                 time.sleep(0.01)
 
@@ -324,12 +327,10 @@ class AnyNode(Stage):
                 is_over = True
             for worker in workers:
                 worker.result()
-        done = set(self.sql(self.one, "table done"))
-        self.assertLessEqual(set(told.values()), {"committed", "failed", "40001", "57P03", "08007"})
-        self.assertEqual({name for name, answer in told.items() if answer == "committed"},
-                         {name for name in done if told[name] != "08007"})
+        done = self.sql(self.one, "table done")
+        ledger.check(lambda: done)
         follower = self.by_role()[1]
-        for name in (name for name, answer in told.items() if answer == "08007" and len(name) > 5):
+        for name in ledger.keys_with(*UNKNOWN):
             self.eventually(follower, f"select phantom.transaction_status('{name}')", ["committed" if name in done else "aborted"])
         for node in self.nodes:
             self.assertEqual(psql(node, "select sum(balance) from accounts").stdout, "600\n")

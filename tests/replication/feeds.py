@@ -1,12 +1,15 @@
 """What docs/guides/change-feeds.md promises of phantom.changes."""
 
 import concurrent.futures
+import contextlib
+import itertools
 import json
 import random
 import subprocess
 import time
 
-from stage import PHANTOMD, Stage, crash, kill, main, psql
+from ledger import Ledger
+from stage import PHANTOMD, Client, Stage, crash, kill, main, psql
 
 TABLES = """create table orders (id int primary key, item text) with (keep_changes = '1 day');
             create table lines (order_id int references orders on delete cascade, n numeric) with (keep_changes = '1 day');"""
@@ -93,17 +96,21 @@ class Feeds(Stage):
 
     def test_a_copy_that_follows_on_any_node_stays_exact_while_leaders_die(self):
         nodes = self.cluster()
-        self.sql(self.leader_of(nodes), "create table t (id int primary key, v int) with (keep_changes = '1 h');"
+        self.sql(self.leader_of(nodes), "create table t (id int primary key, v bigint) with (keep_changes = '1 h');"
                                         "insert into t select i, 100 from generate_series(1, 8) i")
         position, rows = self.sql(nodes[0], "begin isolation level repeatable read; select phantom.change_position(); "
                                             "select jsonb_object_agg(id, v) from t")
         copy, count, is_over = {int(key): v for key, v in json.loads(rows).items()}, 0, False
+        ledger, amounts, credited = Ledger(), itertools.count(1), []
 
         def transfer():
+            """Each transfer has its own amount, which identifies it in the feed."""
             while not is_over:
-                pairs = (sorted(random.sample(range(1, 9), 2)) for _ in range(20))
-                psql(random.choice(nodes), "".join(f"begin; update t set v = v - 1 where id = {a}; update t set v = v + 1 where id = {b}; commit;"
-                                                   for a, b in pairs))
+                with contextlib.suppress(OSError), Client(random.choice(nodes)) as client:
+                    for amount in itertools.islice(amounts, 20):
+                        a, b = sorted(random.sample(range(1, 9), 2))
+                        if ledger.transact(client, amount, f"update t set v = v - {amount} where id = {a}; update t set v = v + {amount} where id = {b}"):
+                            break
 
         def follow(node):
             nonlocal position, count
@@ -113,6 +120,8 @@ class Feeds(Stage):
                 before, after = json.loads(before), json.loads(after)
                 self.assertEqual(copy[before["id"]], before["v"])  # nothing is missing, nothing comes twice
                 copy[after["id"]] = after["v"]
+                if after["v"] > before["v"]:
+                    credited.append(str(after["v"] - before["v"]))
             count += len(lines)
             return lines
 
@@ -131,11 +140,13 @@ class Feeds(Stage):
                     leader.wait_until_ready()
             finally:
                 is_over = True
-            concurrent.futures.wait(writers)
+            for writer in writers:
+                writer.result()
         last = self.leader_of(nodes)
         while follow(last):
             pass
         self.assertEqual([f"{key}|{v}" for key, v in sorted(copy.items())], self.sql(last, "select * from t order by id"))
+        ledger.check(lambda: credited)
 
 
 if __name__ == "__main__":

@@ -19,11 +19,12 @@ import time
 from collections.abc import Callable, Iterator
 
 import stage
+from ledger import NO_ANSWER, SUCCESS, Ledger, answer_in
 from stage import PHANTOMD, Client, servers
 from tiers import sized
 
 ROWS = 40
-TABLE = "create table items (id int primary key, balance int not null, writes int not null)"
+TABLE = "create table items (id int primary key, balance int not null, writes bigint not null)"
 FILL = f"insert into items select i, 0, 0 from generate_series(1, {ROWS}) i"
 CONTENT = "select coalesce(string_agg(concat_ws(':', id, balance, writes), ' ' order by id), 'empty') from items"
 ROW = "concat_ws(':', {0} ->> 'id', {0} ->> 'balance', {0} ->> 'writes')"
@@ -57,22 +58,34 @@ def replay(changes: list[Change]) -> dict[str, str]:
     return contents
 
 
-def random_write() -> str:
+def random_write(number: int) -> tuple[str, str]:
+    """Returns a ledger key and a statement. An update adds its unique `number` to one row, which identifies it in the feed."""
     low, high = sorted(random.sample(range(1, ROWS + 1), 2))
-    update = "update items set balance = balance + {}, writes = writes + 1 where id = {}"
+    update = "update items set balance = balance + {}, writes = writes + {} where id = {}"
     return random.choice([
-        update.format(0, low),
-        update.format(0, low % 3 + 1),
-        f"do $$ begin {update.format(-5, low)}; {update.format(5, high)}; end $$",
-        f"insert into items values ({ROWS + low}, 0, 0) on conflict do nothing",
-        f"delete from items where id = {ROWS + low}",
+        (f"update {number}", update.format(0, number, low)),
+        (f"update {number}", update.format(0, number, low % 3 + 1)),
+        (f"update {number}", f"do $$ begin {update.format(-5, number, low)}; {update.format(5, -number, high)}; end $$"),
+        (f"insert {ROWS + low}", f"insert into items values ({ROWS + low}, 0, 0) on conflict do nothing returning 'row'"),
+        (f"delete {ROWS + low}", f"delete from items where id = {ROWS + low} returning 'row'"),
     ])
+
+
+def ledger_keys(changes: list[Change]) -> Iterator[str]:
+    """Yields the key of each `random_write` that the changes show."""
+    for change in changes:
+        if change.before and change.after:
+            if (number := int(change.after.split(":")[2]) - int(change.before.split(":")[2])) > 0:
+                yield f"update {number}"
+        elif ROWS < (row := int((change.before or change.after).split(":")[0])) <= 2 * ROWS:
+            yield f"{'insert' if change.after else 'delete'} {row}"
 
 
 class GroupFeeds(stage.Stage):
     def found(self, *options: str) -> servers.Phantomd:
         self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", *options)
         self.changes: list[Change] = []
+        self.ledger, self.write_numbers = Ledger(), itertools.count(1)
         self.snapshots: list[tuple[str, str]] = []
         self.sql(self.nodes[0], f"{TABLE} with (keep_changes = '1h'); create publication p for table items; {FILL}")
         return self.nodes[0]
@@ -105,8 +118,11 @@ class GroupFeeds(stage.Stage):
         over = threading.Event()
 
         def write(client: Client) -> None:
-            errors = client(random_write())
-            self.assertTrue(may_fail or not errors, errors)
+            key, statement = random_write(next(self.write_numbers))
+            lines = self.ledger.commit(client, key, statement)
+            if "returning" in statement and not lines:
+                self.ledger.record(key, "no row", replaces=SUCCESS)
+            self.assertTrue(may_fail or lines in ([], ["row"]), lines)
 
         def repeat(action: Callable[[Client], None], nodes: list[servers.Phantomd]) -> None:
             while not over.wait(0.02):
@@ -139,6 +155,7 @@ class GroupFeeds(stage.Stage):
         self.assertEqual(self.all_changes(self.nodes[2]), self.changes)
         contents = replay(self.changes)
         self.assertEqual(self.sql(self.nodes[0], CONTENT), [contents[self.changes[-1].position]])
+        self.ledger.check(lambda: ledger_keys(self.changes))
         self.assertTrue(self.snapshots)
         for position, content in self.snapshots:
             self.assertEqual(contents[max(end for end in contents if end <= position)], content)
@@ -302,8 +319,10 @@ class Long(GroupFeeds):
                 with contextlib.suppress(OSError), Client(random.choice(self.nodes)) as client:
                     if not client("begin") and len((name := client("select phantom.transaction_id()")[0])) == 32:
                         key = next(keys)
+                        self.ledger.record(key, NO_ANSWER)
                         client.send(f"insert into items values ({key}, 0, 0); select pg_sleep({random.random() / 5}); commit")
                         statuses[key] = ask(name)
+                        self.ledger.record(key, answer_in(client.receive()), replaces=NO_ANSWER)
             return statuses
 
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
@@ -316,6 +335,7 @@ class Long(GroupFeeds):
         self.assertEqual(set(statuses.values()), {"committed", "aborted"})
         committed = [str(key) for key in sorted(statuses) if statuses[key] == "committed"]
         self.eventually(self.nodes[0], f"select id from items where id > {ROWS} order by id", committed)
+        self.ledger.check(lambda: committed)
 
     def test_load_alone_moves_a_table_with_a_feed(self) -> None:
         addresses = [f"127.0.0.1:{servers.free_port()}" for _ in range(5)]

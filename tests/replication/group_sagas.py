@@ -13,6 +13,7 @@ import time
 from collections.abc import Callable, Iterator
 
 import stage
+from ledger import SUCCESS, UNKNOWN, Ledger
 from stage import PHANTOMD, Client, servers
 
 # A step that ran twice would leave two rows, because each row has a random key.
@@ -22,6 +23,7 @@ ORDER = f"""select from phantom.define_saga('order', jsonb_build_array(
     phantom.saga_step('reserve', {EFFECT.format('a', 0)}, {EFFECT.format('undo', 0)}),
     phantom.saga_step('pay', {EFFECT.format('b', "($1 ->> 'n')::int")})), '{{"first_pause": "10 ms"}}')"""
 START = """select phantom.start_saga('order', '{{"n": {}}}', '{}')"""
+START_ATTEMPT = """select phantom.start_saga('order', '{{"n": {}, "attempt": {}}}', '{}')"""
 MISMATCHES = """select count(*) from (select * from phantom.sagas where saga = 'order') s
     full join (select saga as key, string_agg(step, ' ' order by step) as steps from effects group by 1) e using (key)
     where coalesce(steps, '') is distinct from
@@ -44,6 +46,7 @@ class GroupSagas(stage.Stage):
     def found(self, *options: str) -> None:
         self.nodes = servers.cluster(PHANTOMD, self.folder, "--http", "", *options)
         self.started: set[str] = set()
+        self.ledger, self.attempts = Ledger(), itertools.count()
         self.sql(self.nodes[0], f"{EFFECTS}; {ORDER}")
 
     def spread_over(self, groups: int) -> None:
@@ -64,6 +67,9 @@ class GroupSagas(stage.Stage):
         self.eventually(server, UNFINISHED, ["0"])
         self.assertEqual(self.sql(server, f"{MISMATCHES}; select * from phantomdb_check()"), ["0"])
         self.assertLessEqual(keys, set(self.sql(server, "select key from phantom.sagas")))
+        # A start with a known key succeeds without an effect. The attempt that took effect must not have been refused.
+        applied = set(self.sql(server, "select state ->> 'attempt' from phantom.sagas"))
+        self.assertEqual(applied - self.ledger.keys_with(SUCCESS, *UNKNOWN), set())
 
     @contextlib.contextmanager
     def busy(self, may_fail: bool = False) -> Iterator[Callable[[], None]]:
@@ -75,7 +81,8 @@ class GroupSagas(stage.Stage):
             while not over.wait(0.05):
                 with contextlib.suppress(*([OSError] if may_fail else [])), Client(node) as client:
                     for number in itertools.takewhile(lambda _: not over.wait(0.02), numbers):
-                        answer = client(START.format(number % 3 - 1, f"k{number}"))
+                        attempt = next(self.attempts)
+                        answer = self.ledger.commit(client, attempt, START_ATTEMPT.format(number % 3 - 1, attempt, f"k{number}"))
                         if answer == [f"k{number}"]:
                             self.started.update(answer)
                         else:

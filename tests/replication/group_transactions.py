@@ -1,25 +1,22 @@
 #!/usr/bin/env python3
 """Transactions, snapshots and DDL over several Raft groups, on real servers."""
 
+import contextlib
 import itertools
-import re
+import random
 import signal
 import subprocess
 import threading
 import time
 
 import stage
+from ledger import Ledger
 from stage import Client, psql, servers
 
 ACCOUNTS = 60
-TRANSFER = f"""\\set a random(1, {ACCOUNTS})
-\\set b random(1, {ACCOUNTS})
-begin;
-update accounts set balance = balance + case when :a < :b then -1 else 1 end where id = least(:a::int, :b::int);
-update accounts set balance = balance + case when :a < :b then 1 else -1 end where id = greatest(:a::int, :b::int);
-insert into done (amount) values (1);
-commit;
-"""
+TRANSFER = """update accounts set balance = balance - {amount} where id = {low};
+    update accounts set balance = balance + {amount} where id = {high};
+    insert into done values ({receipt})"""
 
 
 class Groups(stage.Stage):
@@ -31,7 +28,7 @@ class Groups(stage.Stage):
             self.nodes[0],
             f"""create table accounts (id int primary key, balance int not null, owner text unique);
                 insert into accounts select i, 100, 'o' || i from generate_series(1, {ACCOUNTS}) i;
-                create table done (amount int)""",
+                create table done (receipt int)""",
         )
 
     def await_groups(self):
@@ -99,20 +96,22 @@ class Groups(stage.Stage):
 
     def test_transfers_stay_whole_while_nodes_are_killed(self):
         self.start_groups("--set", "phantomdb.election_timeout=700")
-        sums, acknowledged, stop = set(), [], threading.Event()
+        sums, ledger, receipts, stop = set(), Ledger(), itertools.count(), threading.Event()
 
         def transfer(node):
-            while not stop.is_set():
-                report = self.pgbench(node, TRANSFER, "-c", "2", "-T", "1").stdout
-                acknowledged.extend(int(count) for count in re.findall(r"actually processed: (\d+)", report))
-                time.sleep(0.05)
+            while not stop.wait(0.05):
+                with contextlib.suppress(OSError), Client(node) as client:
+                    while not stop.is_set():
+                        low, high = sorted(random.choices(range(1, ACCOUNTS + 1), k=2))
+                        receipt = next(receipts)
+                        ledger.transact(client, receipt, TRANSFER.format(amount=random.choice((-1, 1)), low=low, high=high, receipt=receipt))
 
         def add_up():
             while not stop.is_set():
                 for node in self.nodes:
                     sums.update(psql(node, "select sum(balance) from accounts").stdout.split())
 
-        threads = [threading.Thread(target=transfer, args=(node,)) for node in self.nodes] + [threading.Thread(target=add_up)]
+        threads = [threading.Thread(target=transfer, args=(node,)) for node in self.nodes * 2] + [threading.Thread(target=add_up)]
         for thread in threads:
             thread.start()
         try:
@@ -125,10 +124,10 @@ class Groups(stage.Stage):
             for thread in threads:
                 thread.join()
         self.assertEqual(sums, {str(100 * ACCOUNTS)})
-        self.assertGreater(sum(acknowledged), 20)
+        self.assertGreater(ledger.commits, 20)
         # Nothing stays locked or undecided.
         self.eventually(self.nodes[1], "with t as (update accounts set balance = balance returning *) select sum(balance) from t", sorted(sums))
-        self.assertGreaterEqual(int(self.sql(self.nodes[2], "select count(*) from done")[0]), sum(acknowledged))
+        ledger.check(lambda: self.sql(self.nodes[2], "table done"))
 
     def test_writes_by_key_lose_nothing_and_stay_out_of_the_root(self):
         self.start_groups()

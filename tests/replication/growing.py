@@ -1,6 +1,7 @@
 """A single server or a backup becomes a cluster, and new clusters have their own defaults: docs/operations/clusters.md."""
 
 import concurrent.futures
+import contextlib
 import itertools
 import json
 import shutil
@@ -9,6 +10,7 @@ import subprocess
 import time
 import urllib.request
 
+from ledger import Ledger
 from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
 
 Node = servers.Phantomd
@@ -42,18 +44,11 @@ def post(url: str, body: dict[str, str], token: str = "") -> str:
         return str(answer.read().decode())
 
 
-def insert_until_failure(server: Node, first: int) -> list[int]:
-    """Returns the keys whose commits were acknowledged."""
-    keys: list[int] = []
-    with Client(server) as client:
-        try:
-            for key in itertools.count(first):
-                if client(f"insert into l values ({key})"):
-                    break
-                keys.append(key)
-        except (ConnectionError, BrokenPipeError):
-            return keys
-    return keys
+def insert_until_failure(server: Node, ledger: Ledger, first: int) -> None:
+    with Client(server) as client, contextlib.suppress(ConnectionError):
+        for key in itertools.count(first):
+            if ledger.commit(client, key, f"insert into l values ({key})"):
+                break
 
 
 class Growing(Stage):
@@ -111,9 +106,9 @@ class Growing(Stage):
         self.assertFalse((server.folder / "data" / "log").exists())
 
     def test_no_commit_fails_or_is_lost_around_a_kill(self) -> None:
-        server = self.server()
+        server, ledger = self.server(), Ledger()
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            writers = [pool.submit(insert_until_failure, server, first * 10**7) for first in (1, 2, 3)]
+            writers = [pool.submit(insert_until_failure, server, ledger, first * 10**7) for first in (1, 2, 3)]
             self.eventually(server, "select count(*) > 100 from l", ["t"])
             self.sql(server, start_cluster(address()))
             count = self.sql(server, "select count(*) from l")[0]
@@ -122,8 +117,9 @@ class Growing(Stage):
             kill(server)
         self.assertEqual(failed_early, [False] * 3)
         crash(server)
-        stored = {int(key) for key in self.sql(server, "select id from l")}
-        self.assertEqual({key for writer in writers for key in writer.result()} - stored, set())
+        for writer in writers:
+            writer.result()
+        ledger.check(lambda: self.sql(server, "select id from l where id > 50"))
         self.assertEqual(self.sql(server, IS_NODE), ["t"])
 
     def test_a_kill_before_or_after_the_switch(self) -> None:

@@ -9,6 +9,7 @@ import subprocess
 import sys
 import threading
 
+from ledger import Ledger
 from stage import PHANTOMD, Client, Stage, crash, kill, main, psql, servers
 
 PROGRAMS = servers.postgres.POSTGRES_15
@@ -75,20 +76,28 @@ class Logical(Stage):
     @contextlib.contextmanager
     def writers(self, nodes):
         stop, batches = threading.Event(), itertools.count(1000)
+        inserts, deletes, delete_targets = Ledger(), Ledger(), set()
 
         def write():
             for node in itertools.takewhile(lambda _: not stop.is_set(), itertools.cycle(nodes)):
                 first = next(batches) * 20
-                step = "begin; insert into t values ({0}, 'new'); update t set v = 'old' where id = {0} - 1; commit;"
-                psql(node, "".join(map(step.format, range(first, first + 20))) + f"delete from t where id = {first + 1}")
+                step = "insert into t values ({0}, 'new'); update t set v = 'old' where id = {0} - 1"
+                with contextlib.suppress(OSError), Client(node) as client:
+                    if not any(inserts.transact(client, key, step.format(key)) for key in range(first, first + 20)):
+                        delete_targets.add(str(first + 1))
+                        deletes.commit(client, first + 1, f"delete from t where id = {first + 1}")
 
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            for _ in range(2):
-                pool.submit(write)
+            tasks = [pool.submit(write) for _ in range(2)]
             try:
                 yield
             finally:
                 stop.set()
+        for task in tasks:
+            task.result()
+        stored = set(self.sql(self.leader_of(nodes), "select id from t where id >= 20000"))
+        inserts.check(lambda: stored | delete_targets)
+        deletes.check(lambda: delete_targets - stored)
 
     def test_messages_and_errors_equal_those_of_postgresql(self):
         both = self.start("a"), self.postgres()

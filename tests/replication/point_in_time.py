@@ -18,6 +18,7 @@ import time
 from collections.abc import Callable, Iterator
 
 import stage
+from ledger import Ledger
 from stage import Client, psql, servers
 from tiers import sized
 
@@ -26,7 +27,7 @@ POSITION_BYTES = 52
 STAGED_COMMIT = b"\x01\x0d\0\0\0\x0fc"  # A put of the record of a staged commit begins like this.
 TABLES = f"""create table accounts{{0}} (id int primary key, balance int not null, owner text unique);
     insert into accounts{{0}} select i, 100, 'o' || i from generate_series(1, {ACCOUNTS}) i;
-    create table transfers{{0}} (id bigserial primary key, source int, target int, began timestamptz)"""
+    create table transfers{{0}} (id bigserial primary key, source int, target int, began timestamptz, receipt bigint)"""
 # It returns the sum, the accounts that disagree with the transfers, and whether the sequence is ahead of them.
 INVARIANTS = """select sum(balance), count(*) filter (where balance <> 100 + (select count(*) from transfers{0} where target = a.id)
         - (select count(*) from transfers{0} where source = a.id)),
@@ -67,6 +68,7 @@ def blank_entries(group: pathlib.Path, is_blanked: Callable[[bytes], bool]) -> i
 class Archiving(stage.Stage):
     def start_cluster(self, *options: str) -> None:
         self.archive = self.folder / "archive"
+        self.ledgers: dict[str, Ledger] = {}
         self.nodes = servers.cluster(stage.PHANTOMD, self.folder, "--archive", str(self.archive), *options)
 
     def run_sql(self, text: str) -> list[str]:
@@ -132,6 +134,7 @@ class Archiving(stage.Stage):
     def transfers(self, suffix: str) -> Iterator[Callable[[], str]]:
         """Runs transfers on all nodes. What it yields waits for some more of them, and returns the time."""
         stop, committed = threading.Event(), threading.Semaphore(0)
+        ledger = self.ledgers.setdefault(suffix, Ledger())
 
         def transfer(node: servers.Phantomd) -> None:
             while not stop.wait(0.05):
@@ -141,8 +144,9 @@ class Archiving(stage.Stage):
                         source, target = random.sample(range(1, ACCOUNTS + 1), 2)
                         changes = sorted({source: "- 1", target: "+ 1"}.items())
                         steps = [f"update accounts{suffix} set balance = balance {change} where id = {key}" for key, change in changes]
-                        steps.append(f"insert into transfers{suffix} (source, target, began) values ({source}, {target}, '{now()}')")
-                        if not client(f"begin; {'; '.join(steps)}; commit"):
+                        receipt = random.getrandbits(62)
+                        steps.append(f"insert into transfers{suffix} values (default, {source}, {target}, '{now()}', {receipt})")
+                        if not ledger.transact(client, receipt, "; ".join(steps)):
                             committed.release()
 
         def later() -> str:
@@ -161,6 +165,7 @@ class Archiving(stage.Stage):
             stop.set()
             for thread in threads:
                 thread.join()
+        ledger.check(lambda: self.run_sql(f"select receipt from transfers{suffix}"))
 
 
 class PointInTime(Archiving):

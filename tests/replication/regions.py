@@ -12,6 +12,7 @@ import urllib.error
 import urllib.request
 from collections.abc import Iterator
 
+from ledger import Ledger, answer_of
 from stage import PHANTOMD, Stage, crash, kill, main, psql, servers
 
 VOTERS = "select string_agg(node::text, ' ' order by node) from phantom.cluster where role <> 'learner'"
@@ -86,21 +87,22 @@ class Regions(Stage):
 
     @contextlib.contextmanager
     def writing(self) -> Iterator[None]:
-        """A client inserts rows meanwhile, and none that was acknowledged may be missing afterwards."""
-        over = threading.Event()
+        """A client inserts rows meanwhile, and afterwards the rows must agree with its answers."""
+        over, ledger = threading.Event(), Ledger()
 
-        def write() -> set[str]:
-            keys = itertools.takewhile(lambda _: not over.wait(0.02), itertools.count(1))
-            return {str(key) for key in keys if self.ask_leader(f"insert into t values ({key})").returncode == 0}
+        def write() -> None:
+            for key in itertools.takewhile(lambda _: not over.wait(0.02), itertools.count(1)):
+                ledger.record(key, answer_of(self.ask_leader(f"insert into t values ({key})")))
 
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            acknowledged = pool.submit(write)
+            writer = pool.submit(write)
             try:
                 yield
             finally:
                 over.set()
-        self.assertTrue(acknowledged.result())
-        self.assertEqual(acknowledged.result() - set(self.on_leader("table t")), set())
+        writer.result()
+        self.assertGreater(ledger.commits, 0)
+        ledger.check(lambda: self.on_leader("select a from t where a > 0"))
 
     def test_the_leader_goes_home_and_a_region_is_lost(self) -> None:
         self.found("us/a", "us/b", "ap/a", "eu/a", "eu/b", "eu/c")

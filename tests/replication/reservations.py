@@ -7,6 +7,7 @@ import random
 import subprocess
 import time
 
+from ledger import Ledger
 from stage import PHANTOMD, Client, Stage, crash, kill, main, psql
 
 ROUNDS = int(os.environ.get("PHANTOMDB_RESERVATION_ROUNDS", "2"))
@@ -238,11 +239,12 @@ class Reservations(Stage):
     # ---- by chance ----
 
     def prepare_market(self, server):
+        self.ledger = Ledger()
         self.sql(server, f"{ITEMS} alter table items set (keep_changes = '1 day'); create table journal (deal int8, item int, amount int)")
 
     def trade(self, server, seed, deals):
-        """Each change of the stock has its line in the journal. Gives the deals that were acknowledged."""
-        chance, acknowledged = random.Random(seed), []
+        """Each change of the stock has its line in the journal. Each deal also has one line for item 0."""
+        chance = random.Random(seed)
 
         def step(deal):
             row, amount = chance.choice((1, 1, 2, 3)), chance.randint(-6, 6)
@@ -262,17 +264,15 @@ class Reservations(Stage):
                     self.assertEqual(client("select from items where stock <> 10 + (select coalesce(sum(amount), 0) from journal where item = id)"), [], seed)
                 if chance.random() < 0.2:
                     client("rollback")
-                elif failures := client("commit"):
+                elif failures := self.ledger.commit(client, deal):
                     self.assertIn(failures[0], CONFLICT if level == "serializable" else [], seed)
-                else:
-                    acknowledged.append(deal)
-        return acknowledged
 
     def trade_during(self, server, trouble, deals):
         with concurrent.futures.ThreadPoolExecutor(6) as pool:
             traders = [pool.submit(self.trade, server, random.getrandbits(32), deals) for _ in range(6)]
             trouble(traders)
-            return [deal for trader in traders for deal in trader.result()]
+            for trader in traders:
+                trader.result()
 
     def kill_soon(self, server):
         def trouble(traders):
@@ -283,9 +283,9 @@ class Reservations(Stage):
 
         return trouble
 
-    def audit(self, server, acknowledged):
-        self.assertTrue(acknowledged)
-        self.assertLessEqual({str(deal) for deal in acknowledged}, set(self.sql(server, "select deal from journal")))
+    def audit(self, server):
+        self.assertGreater(self.ledger.commits, 0)
+        self.ledger.check(lambda: self.sql(server, "select deal from journal where item = 0"))
         self.assertEqual(self.sql(server, "select stock - 10 from items order by id"),
                          self.sql(server, "select coalesce(sum(amount), 0) from items left join journal on item = id group by id order by id"))
         self.assertEqual(self.sql(server, """select * from (
@@ -293,12 +293,12 @@ class Reservations(Stage):
             where old_row <> last or (new_row ->> 'stock')::int not between 0 and 20; select * from phantomdb_check()"""), [])
 
     def test_stock_and_journal_agree_whatever_is_killed(self):
-        server, acknowledged = self.start("server", "--set", "fsync=on"), []
+        server = self.start("server", "--set", "fsync=on")
         self.prepare_market(server)
         for _ in range(ROUNDS):
-            acknowledged += self.trade_during(server, self.kill_soon(server), 10_000)
+            self.trade_during(server, self.kill_soon(server), 10_000)
             crash(server)
-            self.audit(server, acknowledged)
+            self.audit(server)
 
     def test_a_commit_that_found_no_room_is_in_no_later_one(self):
         library, flag = PHANTOMD.parent / "tests" / "libstalling_disk.so", self.folder / "tight"
@@ -320,14 +320,13 @@ class Reservations(Stage):
         nodes = self.cluster()
         leader = self.leader_of(nodes)
         self.prepare_market(leader)
-        acknowledged = self.trade_during(leader, self.kill_soon(leader), 10_000)
+        self.trade_during(leader, self.kill_soon(leader), 10_000)
         leader = self.leader_of([node for node in nodes if node is not leader])
         follower = next(node for node in nodes if node is not leader and node.process.poll() is None)
         self.sql(leader, "alter role postgres set phantomdb.on_follower = serve")
         self.eventually(follower, "show in_hot_standby", ["off"])
-        remote = []
-        acknowledged += self.trade_during(leader, lambda _: remote.extend(self.trade(follower, random.getrandbits(32), 6)), 6)
-        self.audit(leader, acknowledged + remote)
+        self.trade_during(leader, lambda _: self.trade(follower, random.getrandbits(32), 6), 6)
+        self.audit(leader)
 
 
 if __name__ == "__main__":

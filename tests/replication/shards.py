@@ -8,6 +8,7 @@ import subprocess
 import threading
 from collections.abc import Iterator
 
+from ledger import Ledger, counts
 from stage import PHANTOMD, Client, Stage, kill, main, psql, servers
 
 SETTLED = "select bool_and(state = 'settled') from phantom.shards"
@@ -48,7 +49,7 @@ class Shards(Stage):
         return done
 
     @contextlib.contextmanager
-    def transferring(self, *numbers: int) -> Iterator[None]:
+    def transferring(self, ledger: Ledger, *numbers: int) -> Iterator[None]:
         """A client on each of these nodes moves money meanwhile. None of its requests may fail, and no sum may be wrong."""
         over = threading.Event()
 
@@ -57,8 +58,8 @@ class Shards(Stage):
             with Client(node) as client:
                 while not over.wait(0.01):
                     low, high = sorted(random.sample(range(1, ACCOUNTS + 1), 2))
-                    change = "update accounts set balance = balance + {} where id = {}"
-                    self.assertEqual(client(f"begin; {change.format(-5, low)}; {change.format(5, high)}; commit"), [])
+                    debit = f"update accounts set balance = balance - 5, debits = debits + 1 where id = {low}"
+                    self.assertEqual(ledger.transact(client, low, f"{debit}; update accounts set balance = balance + 5 where id = {high}"), [])
                     if (done := done + 1) % 20 == 0:
                         self.assertEqual(client(SUMS), WHOLE)
             return done
@@ -73,12 +74,13 @@ class Shards(Stage):
 
     def test_planned_changes_go_unnoticed_and_a_wiped_node_loses_nothing(self) -> None:
         node = self.found()
-        self.sql(node, f"""create table accounts (id int primary key, balance int, filler text);
+        self.sql(node, f"""create table accounts (id int primary key, balance int, filler text, debits int default 0);
             create table entries (account int references accounts, n int, primary key (account, n));
             insert into accounts select i, 0, repeat(md5(i::text), 16) from generate_series(1, {ACCOUNTS}) i;
             insert into entries select id, n from accounts, generate_series(1, 2) n""")
         self.refused(node, "select phantom.split('accounts', 7)", "55000")
-        with self.transferring(1, 2):
+        ledger = Ledger()
+        with self.transferring(ledger, 1, 2):
             self.assertIn("three replicas", psql(node, "select phantom.set_goal('copies', '2'), phantom.set_goal('shard_size', '300kB')").stderr)
             self.eventually(node, f"{SETTLED}; select count(*) > 4, sum(rows), max(cardinality(nodes)) from phantom.shards; {UNMET}", ["t", f"t|{3 * ACCOUNTS}|3"])
             [shard] = self.sql(node, "select phantom.split('accounts', 7)")
@@ -102,6 +104,7 @@ class Shards(Stage):
         shutil.rmtree(self.folder / "node3" / "data")
         self.nodes[3].launch()
         self.eventually(self.nodes[3], f"{SUMS}; {SETTLED}; select bool_or(3 = any (nodes)) from phantom.shards", [*WHOLE, "t", "t"])
+        ledger.check(lambda: counts(self.sql(self.nodes[3], "select id, debits from accounts")))
 
         self.sql(node, f"select phantomdb_backup('{self.folder}/backup')")
         (self.folder / "single").mkdir()
