@@ -53,6 +53,9 @@ public:
             report_.problems.push_back("the tables cannot be made");
             return report_;
         }
+        // A feed adds records to each commit. Half of the clusters have one, with and without read leases.
+        if (options_.seed % 4 >= 2 && !cluster_.on_leader("alter table lists set (keep_changes = '1 day')").ok())
+            report_.problems.emplace_back("the change feed cannot be enabled");
         if (options_.has_shards) cluster_.on_leader("select phantom.set_goal('copies', '3')");
         recording<register_recorder> registers(clients_for<register_recorder>(1, std::size_t{3}));
         recording<list_recorder> lists(clients_for<list_recorder>(11, std::size_t{4}, std::string("serializable")));

@@ -103,7 +103,8 @@ TEST_CASE("transactions stay strictly serializable while the server is killed") 
 }
 
 TEST_CASE("errors are told apart by what they leave open") {
-    for (auto const* open : {"", "08006", "57P01", "58030", "XX000", "40003", "53100", "57014"})
+    for (auto const* open : {"", "08006", "08007", "57P01", "58030", "XX000", "40003", "53100", "57014"})
         CHECK(test::leaves_open(open));
-    for (auto const* closed : {"40001", "40P01", "25006", "23505", "42P01"}) CHECK_FALSE(test::leaves_open(closed));
+    for (auto const* closed : {"40001", "40P01", "25006", "57P03", "23505", "42P01"})
+        CHECK_FALSE(test::leaves_open(closed));
 }

@@ -29,6 +29,7 @@ namespace phantomdb::test {
 
 /// Whether an error leaves open what became of a statement that changes something, or of a COMMIT.
 inline bool leaves_open(std::string_view sqlstate) {
+    if (sqlstate == "57P03") return false;  // The manual calls cannot_connect_now safe to retry.
     return sqlstate.empty() || sqlstate.starts_with("08") || sqlstate.starts_with("57") || sqlstate.starts_with("58") ||
            sqlstate.starts_with("XX") || sqlstate == "40003" || sqlstate.starts_with("53");
 }

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <filesystem>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -253,18 +254,20 @@ TEST_CASE("a table moves to another engine on all nodes, and no row is lost to i
     REQUIRE(cluster.on_leader("create index t_b on t (b)").ok());
     REQUIRE(cluster.on_leader("insert into t select g, g from generate_series(1, 5000) g").ok());
     std::atomic<bool> enough{false};
-    std::atomic<int> inserted{0}, doubtful{0};
+    std::atomic<int> inserted{0}, doubtful{0}, refused{0};
     std::thread writer([&, to = cluster.connection(cluster.leader())] {
         test::sql_client client(to);
-        for (int i = 10'000; !enough && doubtful == 0; ++i) {
+        for (int i = 10'000; !enough && doubtful + refused == 0; ++i) {
             std::string const n = std::to_string(i);
-            ++(client.query("insert into t values (" + n + ", " + n + ")").ok() ? inserted : doubtful);
+            auto const answer = client.query("insert into t values (" + n + ", " + n + ")");
+            if (answer.ok()) ++inserted;
+            else ++(test::leaves_open(answer.sqlstate) ? doubtful : refused);
         }
     });
     auto const while_written = [&](std::string const& statement) {
         CHECK(cluster.on_leader(statement).message == "");
         int const before = inserted;
-        test::comes_true([&] { return inserted > before || doubtful > 0; });
+        test::comes_true([&] { return inserted > before || doubtful + refused > 0; });
     };
     while_written("alter table t set access method lsm");
     while_written("alter index t_b set access method lsm");
@@ -305,6 +308,7 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
         std::mutex mutex;
         std::atomic<bool> has_committed{false};
         std::vector<std::pair<std::string, std::int64_t>> open;
+        std::set<std::int64_t> expected_rows;
         for (int client = 0; client < 6; ++client) {
             clients.emplace_back([&, first = next + client * 100'000] {
                 try {
@@ -315,10 +319,12 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
                         sql.query("insert into t values (" + std::to_string(a) + ")");
                         auto const answer = sql.query("commit");
                         if (answer.ok() && answer.tag == "COMMIT") {
+                            std::lock_guard const hold(mutex);
+                            expected_rows.insert(a);
                             has_committed = true;
                             continue;
                         }
-                        if (id.ok() && !answer.sqlstate.starts_with("40") && !answer.ok()) {
+                        if (id.ok() && !answer.ok() && test::leaves_open(answer.sqlstate)) {
                             std::lock_guard const hold(mutex);
                             open.emplace_back(id.value(), a);
                         }
@@ -341,7 +347,13 @@ TEST_CASE("what became of a commit that was not answered can be asked") {
                 cluster.on_leader("select count(*) from t where a = " + std::to_string(a)).value() == "1";
             CHECK(status.value() == (there ? "committed" : "aborted"));
             (there ? committed : aborted) += 1;
+            if (there) expected_rows.insert(a);
         }
+        // Every acknowledged commit of this round has its row, and no refused commit has one.
+        auto const stored = cluster.on_leader("select a from t where a >= " + std::to_string(next - 1'000'000));
+        std::set<std::int64_t> stored_rows;
+        for (auto const& row : stored.rows) stored_rows.insert(std::stoll(*row[0]));
+        CHECK(stored_rows == expected_rows);
         cluster.start(leader);
     }
     INFO(committed << " committed, " << aborted << " aborted");
