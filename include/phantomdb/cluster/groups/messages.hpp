@@ -161,6 +161,8 @@ enum class group_request_kind : std::uint8_t {
 
     trace,     ///< `trace_request`; `commit_trace`. Any replica serves it.
     raw_copy,  ///< nothing; the result of `save_raw_copy`
+
+    defer_recovery,  ///< the `commit_id` of a large commit whose other prepares are still under way; nothing
 };
 
 struct group_request {

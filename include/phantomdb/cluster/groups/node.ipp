@@ -105,6 +105,10 @@ void group_node::add_handlers() {
         auto const [request, losses] = unpack<std::pair<outcome_request, std::uint64_t>>(body);
         return pack(replica.apply_outcome(request, losses));
     });
+    serve(defer_recovery, [this](group_replica&, body_type body, cancel_type) {
+        commits_->defer_recovery(unpack<commit_id>(body));
+        return std::string();
+    });
     serve(trace, [](group_replica& replica, body_type body, cancel_type) {
         return pack(trace_commits(replica, unpack<trace_request>(body)));
     });

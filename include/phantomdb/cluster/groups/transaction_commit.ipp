@@ -223,7 +223,10 @@ storage::lsn_type distributed_transaction::commit_orders(owner_type& owner, std:
                                                          bool awaits_outcomes) {
     std::vector<group_id> participants;
     std::vector<group_contact> contacts;
+    constexpr std::size_t bytes_of_staged_commit = std::size_t{1} << 30;  // Its batches only name its blocks.
+    std::size_t bytes = staged_ != nullptr ? bytes_of_staged_commit : 0;
     for (auto const& [group, order] : orders) {
+        bytes += order.batch.size();
         participants.push_back(group);
         contacts.push_back(contact(owner, group));
     }
@@ -245,7 +248,7 @@ storage::lsn_type distributed_transaction::commit_orders(owner_type& owner, std:
         node_.raise_own_position(participants[index], result.lsn);
         return result.time;
     };
-    node_.commits().commit(participants, prepare, awaits_outcomes);
+    node_.commits().commit(participants, prepare, awaits_outcomes, bytes);
     return node_.root().history().position();
 }
 

@@ -3,7 +3,8 @@
 /// 1. The session's node prepares all participants at once. Once all have the record, the transaction is committed, at
 ///    the greatest of their times.
 /// 2. A session that lacks a vote, or a participant that is undecided for a second, asks all participants. One without
-///    a record first commits a refusal. A timeout alone never aborts.
+///    a record first commits a refusal. A timeout alone never aborts. The session of a large commit defers this
+///    while its prepares are under way, but not for good, because a refusal also ends a deadlock between prepares.
 /// 3. The outcome goes to the root group first. Whoever sees it in another group therefore finds it in the root too.
 /// 4. Records are kept until the session's node reports that all participants have the outcome. Without reports,
 ///    a record expires, and its group stores that. A refusal of such a commit no longer proves an abort to the client.
@@ -37,7 +38,11 @@ public:
 
     /// `participants` rise. If the transaction aborts, it throws what a prepare threw. It throws 08007 if the outcome
     /// is not known in time. With `awaits_outcomes`, it waits a limited time for the participants to apply the outcome.
-    void commit(std::vector<group_id> const& participants, prepare_function const& prepare, bool awaits_outcomes);
+    /// `bytes` is the size of the writes, which decides how long the prepares may take.
+    void commit(std::vector<group_id> const& participants, prepare_function const& prepare, bool awaits_outcomes,
+                std::size_t bytes);
+    /// Restarts the time after which this node recovers the commit.
+    void defer_recovery(commit_id id);
 
     /// Starts the recovery of overdue commits in the groups that this node leads.
     void tick();
@@ -53,6 +58,7 @@ private:
     using milliseconds = std::chrono::milliseconds;
     using outcome = std::optional<group_time>;  // It is absent for an abort.
     struct delivery;
+    struct prepare_round;
     struct resolution {
         outcome decided;  // Every participant that is still prepared must apply this.
         // If this is false, the commit may have been made in a group whose record has expired or was lost.
@@ -60,6 +66,8 @@ private:
         std::uint64_t losses = 0;  // So many participants were known to be given up.
     };
 
+    /// Keeps a prepared participant from starting the recovery, until the round is over or out of time.
+    void await_other_prepares(commit_id id, group_id participant, prepare_round& round);
     /// Throws 57P03 if the participants that answer cannot tell.
     resolution find_outcome(commit_id id, std::vector<group_id> const& participants);
     /// Throws 57P03 unless all participants have applied the outcome.
@@ -77,6 +85,7 @@ private:
     std::uint64_t last_number_ = 0;
     std::set<std::uint64_t> unfinished_;
     std::set<commit_id> recovering_;
+    std::map<commit_id, milliseconds> deferred_until_;
     std::map<std::uint64_t, std::uint64_t> last_forgotten_;  // It has the greatest number of each process.
 };
 

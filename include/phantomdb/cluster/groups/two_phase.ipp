@@ -21,7 +21,30 @@ bool has_loss_fence(group_node const& node, group_id group) {
     return node.around().has_barriers(node.leader_of(group));
 }
 
+/// Returns the additional time that the prepares of a large commit get. It is zero below 128 kB.
+std::chrono::milliseconds transfer_time(std::size_t bytes, group_limits const& limits) {
+    constexpr std::size_t slowest_bytes_per_s = std::size_t{128} << 10;
+    return std::min<std::chrono::milliseconds>(std::chrono::seconds(bytes / slowest_bytes_per_s),
+                                               limits.abandon_after / 3);
+}
+
 }  // namespace
+
+struct two_phase_commits::prepare_round {
+    std::size_t missing_votes;
+    milliseconds deadline;
+    bool has_failed = false;
+    std::mutex mutex{};
+    std::condition_variable changed{};
+
+    bool is_over() const { return has_failed || missing_votes == 0; }
+    void add_reply(bool is_vote) {
+        std::lock_guard const hold(mutex);
+        if (is_vote) --missing_votes;
+        else has_failed = true;
+        changed.notify_all();
+    }
+};
 
 struct two_phase_commits::delivery {
     std::mutex mutex;
@@ -30,7 +53,7 @@ struct two_phase_commits::delivery {
 };
 
 void two_phase_commits::commit(std::vector<group_id> const& participants, prepare_function const& prepare,
-                               bool awaits_outcomes) {
+                               bool awaits_outcomes, std::size_t bytes) {
     PHANTOMDB_ASSERT(!participants.empty() && std::ranges::is_sorted(participants));
     milliseconds const begun = node_.around().now();
     commit_id id{node_.process(), 0};
@@ -40,12 +63,16 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     }
     std::vector<group_time> votes(participants.size());
     std::vector<std::exception_ptr> failures(participants.size());
+    prepare_round round{participants.size(), begun + transfer_time(bytes, node_.limits())};
+
     node_.in_parallel(participants.size(), [&](std::size_t i) {
         try {
             votes[i] = prepare(i, id);
         } catch (...) {
             failures[i] = std::current_exception();
         }
+        round.add_reply(failures[i] == nullptr);
+        await_other_prepares(id, participants[i], round);
     });
 
     auto const failure = std::ranges::find_if(failures, [](std::exception_ptr const& one) { return one != nullptr; });
@@ -75,6 +102,24 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     PHANTOMDB_ASSERT(decided->has_value() || failure != failures.end());
     if (!*decided) std::rethrow_exception(*failure);
     ++node_.counters().two_phase_commits;
+}
+
+void two_phase_commits::await_other_prepares(commit_id id, group_id participant, prepare_round& round) {
+    while (node_.around().now() < round.deadline) {
+        std::unique_lock hold(round.mutex);
+        node_.around().wait(hold, round.changed, [&] { return round.is_over(); }, node_.limits().recover_after / 4);
+        if (round.is_over()) return;
+        hold.unlock();
+        try {
+            node_.ask(participant, group_request_kind::defer_recovery, codec::pack(id), nullptr, milliseconds(0));
+        } catch (std::exception const&) {  // NOLINT(bugprone-empty-catch): At worst, the recovery aborts the commit.
+        }
+    }
+}
+
+void two_phase_commits::defer_recovery(commit_id id) {
+    std::lock_guard const hold(mutex_);
+    deferred_until_[id] = node_.around().now() + node_.limits().recover_after;
 }
 
 std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_id id,
@@ -206,11 +251,18 @@ bool two_phase_commits::is_forgotten(commit_id id) const {
 }
 
 void two_phase_commits::tick() {
+    {
+        std::lock_guard const hold(mutex_);
+        std::erase_if(deferred_until_, [&](auto const& entry) { return entry.second <= node_.around().now(); });
+    }
+
     for (auto const& replica : node_.replicas()) {
         if (replica->shard().epoch() == 0) continue;
         for (auto const& commit : replica->history().all_undecided()) {
             if (node_.around().now() - commit->since < node_.limits().recover_after) continue;
-            if (std::lock_guard const hold(mutex_); !recovering_.insert(commit->id).second) continue;
+            if (std::lock_guard const hold(mutex_);
+                deferred_until_.contains(commit->id) || !recovering_.insert(commit->id).second)
+                continue;
             auto const end = [this, id = commit->id] {
                 std::lock_guard const hold(mutex_);
                 recovering_.erase(id);
