@@ -37,6 +37,7 @@
 #include <phantomdb/cluster/groups/oracle.ipp>
 #include <phantomdb/cluster/groups/pieces.ipp>
 #include <phantomdb/cluster/groups/prepared.ipp>
+#include <phantomdb/cluster/groups/rebuild.ipp>
 #include <phantomdb/cluster/groups/replica.ipp>
 #include <phantomdb/cluster/groups/replica_host.ipp>
 #include <phantomdb/cluster/groups/replica_orders.ipp>

@@ -1,5 +1,5 @@
 /// @file Defines what the root group stores about the rebuilding of a Raft group from one surviving replica.
-/// sql/shards/group_rebuild.hpp describes the steps.
+/// rebuild.hpp describes the steps.
 ///
 ///     18 · 'n' · 'r' · u64 group                  →  `rebuild_record`, of the group's last rebuild
 ///     18 · 'n' · 'c' · u64 process · u64 number   →  the time of a commit whose outcome a survivor may lack

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/base/cancellation.hpp>
+#include <phantomdb/cluster/groups/attempt_errors.hpp>
 #include <phantomdb/cluster/groups/transaction.hpp>
 #include <phantomdb/cluster/replica.hpp>
 #include <phantomdb/sql/dispatch/short_path.hpp>
@@ -336,12 +337,10 @@ bool group_write::is_outdated(compiled_query const& query, exec::sql_transaction
 }
 
 bool group_write::is_outdated(error const& failure) {
-    std::string_view const kind = failure.code.view().substr(0, 2);
-    bool const depends_on_rows = kind == "21" || kind == "22" || kind == "23" || kind == "42" || kind == "44";
-    // Until an attempt is checked, it may have read replicas of different age, so it can meet any other error too, such
-    // as an index entry without a row. It has sent nothing yet. A cancel or an outage would only happen again.
-    if (groups() != nullptr && groups()->defers_locks() && !depends_on_rows) return kind != "57";
-    if (groups() == nullptr || !depends_on_rows || (path_ == short_path::ordinary && kind != "23")) return false;
+    if (groups() == nullptr) return false;
+    if (groups()->defers_locks() && cluster::restarts_unchecked_attempt(failure)) return true;
+    if (!cluster::depends_on_rows(failure) || (path_ == short_path::ordinary && !failure.code.view().starts_with("23")))
+        return false;
     exec::sql_transaction& transaction = *session_.transaction();
     try {
         if (groups()->defers_locks()) groups()->finish_attempt(transaction, false);

@@ -1,14 +1,4 @@
-/// @file Rebuilds the Raft groups that have lost their majority from their most current surviving replicas. Private to
-/// the library.
-///
-/// 1. The root group records each survivor, which *fences* all other replicas. The lost nodes leave the cluster.
-/// 2. The leases of the fenced replicas run out (cluster/groups/replica_fence.hpp).
-/// 3. The root group records the outcomes that a survivor may lack, from the logs of the other groups.
-/// 4. Each survivor becomes its group's only voter. The group then gets new replicas as usual.
-/// 5. The groups get the shards of the map again (shard_salvage.hpp, rebuild_repair.hpp).
-/// 6. The logs show which commits in several groups are now incomplete.
-///
-/// Each step can be repeated, so another call continues an interrupted one.
+/// @file Declares the SQL functions that plan and run a rebuild (cluster/groups/rebuild.hpp). Private to the library.
 #pragma once
 
 #include <phantomdb/raft/ids.hpp>
