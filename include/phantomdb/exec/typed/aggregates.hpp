@@ -96,7 +96,7 @@ private:
 
 /// Whether every aggregate of a relation can be added to under a condition without a branch.
 template <class Scope, node Relation>
-inline constexpr bool masks_all = with_nodes<Scope::query.lists, relation_at<Scope, Relation>.aggregates>(
+inline constexpr bool masks_all = with_nodes<Scope::query, relation_at<Scope, Relation>.aggregates>(
     []<node... E>() { return (true && ... && typed_aggregate<Scope, E>::masks); });
 
 /// The states of all aggregates of a relation, per group. `Mask`: a condition on the rows that are added, or void.
@@ -201,7 +201,7 @@ struct typed_aggregates {
     };
 
     static auto make() {
-        return with_nodes<Scope::query.lists, r.aggregates>([]<node... A>() { return of<A...>{}; });
+        return with_nodes<Scope::query, r.aggregates>([]<node... A>() { return of<A...>{}; });
     }
     using states = decltype(make());
     using group_type = decltype(std::declval<Keys>().make_table());

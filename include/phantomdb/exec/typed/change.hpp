@@ -16,7 +16,7 @@
 namespace phantomdb::exec::detail {
 
 template <auto const& Ir, slice S>
-inline constexpr auto member_ordinals = with_nodes<Ir.lists, S>([]<node... Members>() {
+inline constexpr auto member_ordinals = with_nodes<Ir, S>([]<node... Members>() {
     return std::array<std::int16_t, sizeof...(Members)>{static_cast<std::int16_t>(Members)...};
 });
 
@@ -47,7 +47,7 @@ private:
         if constexpr (r.kind == query::relation_kind::erase) {
             return context.view.erase_row(key);
         } else {
-            return with_nodes<Scope::query.lists, r.expressions>([&]<node... Values>() {
+            return with_nodes<Scope::query, r.expressions>([&]<node... Values>() {
                 std::array<nullable_datum, sizeof...(Values)> const values{
                     to_nullable_datum(evaluate<Scope, Values>(context, row))...};
                 return context.view.assign(key, member_ordinals<Scope::query, r.assigned>, values);
@@ -140,7 +140,7 @@ struct typed_insert {
 private:
     template <slice S, class Context, class Row>
     static void compute(Context& context, Row const& row, std::span<nullable_datum> values) {
-        with_nodes<Scope::query.lists, S>([&]<node... E>() {
+        with_nodes<Scope::query, S>([&]<node... E>() {
             std::size_t i = 0;
             ((values[i++] = to_nullable_datum(evaluate<Scope, E>(context, row))), ...);
         });

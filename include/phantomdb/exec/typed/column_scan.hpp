@@ -121,7 +121,7 @@ struct column_scan {
     template <class Context, class Sink>
     flow_signal run(Context& context, Sink&& sink) {
         std::array<member_test, count_of(step::stored_codes)> tests;
-        with_nodes<Scope::plan.lists, p.filter>([&]<node... E>() {
+        with_nodes<Scope::plan, p.filter>([&]<node... E>() {
             [[maybe_unused]] member_test* next = tests.data();
             (add_test<E>(context, next), ...);
         });

@@ -157,9 +157,9 @@ auto make_join(Context& context) {
         return loop_join<left, right, rows, pairs>{
             make_operator<Scope, p.left>(context), build_side(), {}, {}, keeps_right};
     } else {
-        auto left_keys = with_nodes<Scope::plan.lists, p.left_keys>(
+        auto left_keys = with_nodes<Scope::plan, p.left_keys>(
             []<node... E>() { return typed_key_reader<Scope, Context, left_row, E...>{}; });
-        auto right_keys = with_nodes<Scope::plan.lists, p.right_keys>(
+        auto right_keys = with_nodes<Scope::plan, p.right_keys>(
             []<node... E>() { return typed_key_reader<Scope, Context, right_row, E...>{}; });
         using probe_reader = join_key_reader<decltype(left_keys), decltype(right_keys)>;
         // A scan tests for cancellation once per batch. Other inputs can produce any number of rows without a test.
@@ -228,14 +228,14 @@ auto make_operator(Context& context) {
         using mask =
             std::conditional_t<masks, typed_condition<Scope, takes_filter ? plan_at<Scope, p.left>.filter : slice{}>,
                                void>;
-        auto keys = with_nodes<Scope::query.lists, r.expressions>([]<node... E>() {
+        auto keys = with_nodes<Scope::query, r.expressions>([]<node... E>() {
             if constexpr (sizeof...(E) == 0) return no_keys<Context, row>{};
             else return typed_key_reader<Scope, Context, row, E...>{};
         });
         using states = typed_aggregates<Scope, p.relation, Context, row, decltype(keys), mask>;
         using emitters = typename row_flow<typename states::row>::emitters;
         // The key of a deferred row is evaluated twice.
-        constexpr bool defers = with_nodes<Scope::query.lists, r.expressions>(
+        constexpr bool defers = with_nodes<Scope::query, r.expressions>(
             []<node... E>() { return sizeof...(E) != 0 && !(plan::is_volatile(Scope::query.view(), E) || ...); });
         using deferred = std::conditional_t<defers, deferred_groups<row>, no_overflow>;
         return hash_aggregate<child, decltype(keys), states, emitters, deferred>{below(), {}, {}, {}};
@@ -258,7 +258,7 @@ auto make_operator(Context& context) {
             make_operator<Scope, p.left>(context), {}, {}};
     } else if constexpr (p.kind == operator_kind::distinct && p.left_keys.count != 0) {
         using child = operator_of<Scope, p.left, Context>;
-        auto keys = with_nodes<Scope::plan.lists, p.left_keys>(
+        auto keys = with_nodes<Scope::plan, p.left_keys>(
             []<node... E>() { return typed_key_reader<Scope, Context, typename child::flow::row, E...>{}; });
         return distinct<child, decltype(keys)>{make_operator<Scope, p.left>(context), {}};
     } else if constexpr (p.kind == operator_kind::distinct) {
@@ -266,7 +266,7 @@ auto make_operator(Context& context) {
         using child = operator_of<Scope, p.left, Context>;
         using row = typename child::flow::row;
         if constexpr (r.expressions.count != 0) {
-            auto keys = with_nodes<Scope::query.lists, r.expressions>(
+            auto keys = with_nodes<Scope::query, r.expressions>(
                 []<node... E>() { return typed_key_reader<Scope, Context, row, E...>{}; });
             return distinct<child, decltype(keys)>{make_operator<Scope, p.left>(context), {}};
         } else {

@@ -21,11 +21,12 @@ inline constexpr plan::plan_node const& plan_at = Scope::plan.nodes[static_cast<
 template <class Scope, node R>
 inline constexpr query::relation const& relation_at = Scope::query.relations[static_cast<std::size_t>(R)];
 
-/// Calls f.operator()<node...>() with the entries of a run of one of the arrays named `lists`.
-template <auto const& Lists, slice S, class F>
+/// Calls f.operator()<node...>() with the entries of a run of `Owner.lists`. The parameter is the whole query or plan,
+/// because clang before version 18 takes no member as a template argument.
+template <auto const& Owner, slice S, class F>
 constexpr decltype(auto) with_nodes(F&& f) {
     return [&]<std::size_t... I>(std::index_sequence<I...>) -> decltype(auto) {
-        return f.template operator()<Lists[static_cast<std::size_t>(S.first) + I]...>();
+        return f.template operator()<Owner.lists[static_cast<std::size_t>(S.first) + I]...>();
     }(std::make_index_sequence<static_cast<std::size_t>(S.count)>{});
 }
 
@@ -132,7 +133,7 @@ template <class Scope, slice S>
 struct typed_condition {
     template <class Context, class Row>
     bool operator()(Context& context, Row const& row) const {
-        return with_nodes<Scope::plan.lists, S>([&]<node... E>() {
+        return with_nodes<Scope::plan, S>([&]<node... E>() {
             if constexpr (sizeof...(E) < 2) {
                 return (... && holds(evaluate<Scope, E>(context, row)));
             } else {
@@ -157,7 +158,7 @@ template <class Scope, node Source, slice S, class Context>
 struct typed_projection {
     template <class Row>
     static auto make(Context& context, Row const& row) {
-        return with_nodes<Scope::query.lists, S>([&]<node... E>() {
+        return with_nodes<Scope::query, S>([&]<node... E>() {
             using cells = tuple_cells<decltype(evaluate<Scope, E>(context, row))...>;
             return source_row<Source, cells>{cells{{evaluate<Scope, E>(context, row)...}}};
         });

@@ -38,7 +38,7 @@ struct typed_bounds {
     template <class Context, class Row>
     scan_bounds at(Context& context, Row const& row) {
         scan_bounds made;
-        with_nodes<Scope::plan.lists, p.equal>([&]<node... E>() {
+        with_nodes<Scope::plan, p.equal>([&]<node... E>() {
             [[maybe_unused]] std::size_t i = 0;
             ((equal[i++] = to_nullable_datum(evaluate<Scope, E>(context, row))), ...);
         });

@@ -82,7 +82,7 @@ struct typed_window {
         using cells = tuple_cells<typename typed_window_call<Scope, E>::result...>;
     };
     static auto pick_calls() {
-        return with_nodes<Scope::query.lists, r.expressions>([]<node... E>() { return calls_of<E...>{}; });
+        return with_nodes<Scope::query, r.expressions>([]<node... E>() { return calls_of<E...>{}; });
     }
     using calls = decltype(pick_calls());
     using flow = row_flow<joined_row<typename Child::flow::row, source_row<r.source, typename calls::cells>>>;
@@ -96,7 +96,7 @@ struct typed_window {
         std::string key, bytes;
         child.run(context, [&](auto& row) {
             key.clear();
-            with_nodes<Scope::query.lists, r.partition>([&]<node... E>() { (append<E>(context, key, row, {}), ...); });
+            with_nodes<Scope::query, r.partition>([&]<node... E>() { (append<E>(context, key, row, {}), ...); });
             std::size_t const partition_bytes = key.size();
             typed_order<Scope, r.sort>{}.append(context, key, row);
             pack_row(bytes.erase(), row);
