@@ -240,6 +240,8 @@ class SqlAlchemy(Blocking):
                 connection.execute(text(sql))
 
         def execute(tx: orm.Session, sql: str) -> object:
+            if sql.startswith("session."):
+                return getattr(tx, sql.removeprefix("session."))()
             if not sql.startswith("on commit "):
                 return tx.execute(text(sql))
             event.listen(sessions, "after_commit", lambda _: execute_apart(sql.removeprefix("on commit ")))

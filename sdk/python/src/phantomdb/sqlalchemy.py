@@ -96,6 +96,12 @@ class _Backend:
                     raise
                 # A failed flush rolls back by itself, so a commit of `work` could not be told afterwards.
                 event.listen(connection, "commit", _refuse_commit)
+
+                def refuse_later_commit(_: Session) -> None:
+                    if connection.closed:  # `work` has rolled back, and has begun another transaction.
+                        raise TransactionEnded
+
+                event.listen(session, "before_commit", refuse_later_commit)
                 try:
                     value = require_finished(work(session))
                     if connection.closed or not session.is_active:
@@ -108,6 +114,7 @@ class _Backend:
                     raise
                 finally:
                     event.remove(connection, "commit", _refuse_commit)
+                    event.remove(session, "before_commit", refuse_later_commit)
                 if session.info.pop(_IS_QUESTION, False):
                     driver.commit()  # past the session's listeners, which may be what has failed
                     return
