@@ -247,6 +247,28 @@ static void check_servers(phantomdb_database* database) {
     phantomdb_server_stop(server);
 }
 
+static int is_in_doubt(phantomdb_error* error) {
+    CHECK(error != NULL);
+    const int answer = phantomdb_error_in_doubt(error);
+    FAILS("40001", error);
+    return answer;
+}
+
+static void check_failures_after_a_commit(phantomdb_session* session) {
+    phantomdb_statement* statement;
+    OK(phantomdb_run(session,
+                     "create table paid (); create procedure pay(commits bool) language plpgsql as $$ begin "
+                     "insert into paid default values; if commits then commit; end if; "
+                     "raise serialization_failure; end $$",
+                     NULL));
+    CHECK(!is_in_doubt(phantomdb_run(session, "call pay(false)", NULL)));
+    CHECK(is_in_doubt(phantomdb_run(session, "call pay(true)", NULL)));
+    OK(phantomdb_prepare(session, "call pay(true)", NULL, 0, &statement));
+    CHECK(is_in_doubt(phantomdb_execute(statement, NULL, 0, NULL)));
+    phantomdb_statement_free(statement);
+    CHECK(returns(session, "select count(*) from paid", "2"));
+}
+
 int main(int argument_count, char** arguments) {
     phantomdb_database* database;
     phantomdb_session* session;
@@ -257,6 +279,7 @@ int main(int argument_count, char** arguments) {
     check_null_arguments(session);
     check_parameters(session);
     check_transactions(session);
+    check_failures_after_a_commit(session);
     check_arrow(session);
     check_cancel_on_a_small_stack(session);
     check_servers(database);

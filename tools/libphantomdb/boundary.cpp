@@ -34,16 +34,17 @@ error current_report() {
 
 }  // namespace
 
-phantomdb_error* current_error(bool may_commit) noexcept {
+phantomdb_error* current_error(bool may_commit, bool has_committed) noexcept {
     try {
         error report = current_report();
         std::string const error_class(report.code.view().substr(0, 2));
         bool const is_fault = error_class == "53" || error_class == "58" || error_class == "08" || error_class == "XX";
         char const* const severity = report.code == errc::admin_shutdown ? "FATAL" : "ERROR";
         std::string position = report.position > 0 ? std::to_string(report.position) : "";
-        return new phantomdb_error{std::move(report), severity, std::move(position), may_commit && is_fault};
+        return new phantomdb_error{std::move(report), severity, std::move(position),
+                                   has_committed || (may_commit && is_fault)};
     } catch (...) {
-        return may_commit ? &no_memory_in_doubt : &no_memory;
+        return may_commit || has_committed ? &no_memory_in_doubt : &no_memory;
     }
 }
 

@@ -19,8 +19,9 @@ struct phantomdb_error {
 
 namespace phantomdb::c_api {
 
-/// Converts the exception that is being handled. `may_commit` says whether the failed step could have committed.
-phantomdb_error* current_error(bool may_commit = false) noexcept;
+/// Converts the exception that is being handled. `may_commit` says whether the failed step could have committed, and
+/// `has_committed` whether an earlier step of the same call has.
+phantomdb_error* current_error(bool may_commit = false, bool has_committed = false) noexcept;
 
 /// Calls `work`, and returns what it throws.
 template <class Work>

@@ -194,6 +194,14 @@ void execute_statement(phantomdb_statement& statement, std::span<phantomdb_param
 
 using namespace phantomdb::c_api;
 
+namespace {
+
+std::uint64_t commit_count(phantomdb_session const* session) {
+    return session != nullptr ? session->engine.committed_writes() : 0;
+}
+
+}  // namespace
+
 phantomdb_error* phantomdb_connect(phantomdb_database* database, char const* name, char const* role,
                                    phantomdb_session** session) {
     return catching([&] {
@@ -212,6 +220,7 @@ void phantomdb_disconnect(phantomdb_session* session) {
 
 phantomdb_error* phantomdb_run(phantomdb_session* session, char const* script, phantomdb_result** result) {
     if (result != nullptr) *result = nullptr;
+    std::uint64_t const commits = commit_count(session);
     try {
         std::string_view const text = &required(script, "script");
         collecting_sink sink(required(session, "session"), result);
@@ -222,7 +231,7 @@ phantomdb_error* phantomdb_run(phantomdb_session* session, char const* script, p
         sink.finish();
         return nullptr;
     } catch (...) {
-        return current_error(true);
+        return current_error(true, commit_count(session) != commits);
     }
 }
 
@@ -276,9 +285,11 @@ std::size_t phantomdb_parameter_count(phantomdb_statement const* statement) {
 phantomdb_error* phantomdb_execute(phantomdb_statement* statement, phantomdb_parameter const* parameters,
                                    std::size_t count, phantomdb_result** result) {
     if (result != nullptr) *result = nullptr;
+    phantomdb_session* const session = statement != nullptr ? statement->session : nullptr;
+    std::uint64_t const commits = commit_count(session);
     bool may_commit = false;
     try {
-        phantomdb_session* const session = required(statement, "statement").session;
+        required(statement, "statement");
         if (session == nullptr) throw phantomdb::error("08003", "the statement's session has ended");
         if (count != 0) required(parameters, "parameters");
         collecting_sink sink(*session, result);
@@ -301,7 +312,7 @@ phantomdb_error* phantomdb_execute(phantomdb_statement* statement, phantomdb_par
         sink.finish();
         return nullptr;
     } catch (...) {
-        return current_error(may_commit);
+        return current_error(may_commit, commit_count(session) != commits);
     }
 }
 

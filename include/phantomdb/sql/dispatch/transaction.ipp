@@ -219,6 +219,7 @@ void session_core::write_last_records() {
 }
 
 void session_core::report_state(transaction_state state) {
+    if (state == transaction_state::in_doubt) ++current.committed_writes;  // A retry could apply the writes twice.
     if (current.shown_id != 0) shared.engine.shown_ids.finish(current.shown_id, state);
 }
 
