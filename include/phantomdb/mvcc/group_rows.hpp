@@ -31,6 +31,9 @@ public:
     virtual storage::database_snapshot as_single_store(storage::database_snapshot const& self) const = 0;
     /// Returns this node's stores of the groups other than the root.
     virtual std::vector<std::shared_ptr<local_shard>> other_stores() const = 0;
+    /// Returns a number that rises when a group is given up, and at each stage of a rebuild. Before that, it is 0.
+    /// With `is_current`, this node's root replica first catches up.
+    virtual std::uint64_t loss_generation(bool is_current) const = 0;
     /// Returns null if the root snapshot has all records of sagas.
     virtual placed_sagas const* sagas() const = 0;
 };

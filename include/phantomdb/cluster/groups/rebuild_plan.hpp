@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/replica_report.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
+#include <phantomdb/cluster/incarnation.hpp>
 
 #include <algorithm>
 #include <map>
@@ -71,8 +72,6 @@ private:
     }
 
     void plan_group(group_id group, group_record const& record, std::optional<rebuild_record> const& earlier) {
-        // The lost replicas may have had any number of elections, and nodes ignore the leader of an older term.
-        constexpr raft::term_number term_gap = 1'000'000;
         candidates const all = find_candidates(group, record);
         if (all.empty()) return void(without_survivor.insert(group));
 
@@ -94,7 +93,7 @@ private:
                 std::max({best.report->term, best.report->log.last.term, earlier ? earlier->term : 0});
             steps[group] = {{.survivor = id,
                              .last_replica = record.last_replica,
-                             .term = term + term_gap,
+                             .term = term + rebuild_record::term_gap,
                              .gap_from = is_unfinished ? earlier->gap_from : newest_time,
                              .schema_version = is_unfinished ? earlier->schema_version : UINT64_MAX},
                             best.host};

@@ -24,6 +24,9 @@ namespace phantomdb::cluster {
 enum class rebuild_stage : std::uint8_t { fencing, forcing, finished };
 
 struct rebuild_record {
+    /// The lost replicas may have had any number of elections, and nodes ignore the leader of an older term.
+    static constexpr raft::term_number term_gap = 1'000'000;
+
     rebuild_stage stage = rebuild_stage::fencing;
     raft::node_id survivor = raft::nobody;  ///< The Raft ID of the replica whose log the group continues.
     std::uint32_t last_replica = 0;         ///< The value of `group_record::last_replica` before the rebuild.
@@ -33,6 +36,8 @@ struct rebuild_record {
     std::uint64_t schema_version = 0;       ///< The survivor had applied at least this version.
 
     bool fences(raft::node_id id) const { return id != survivor && (id >> 32) <= last_replica; }
+    /// Returns a number that rises with each stage of each rebuild of the group.
+    std::uint64_t generation() const { return 3 * (term / term_gap) + static_cast<std::uint64_t>(stage); }
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {

@@ -105,6 +105,7 @@ public:
     bool fix_time() const override;
     storage::database_snapshot as_single_store(storage::database_snapshot const& self) const override;
     std::vector<std::shared_ptr<mvcc::local_shard>> other_stores() const override;
+    std::uint64_t loss_generation(bool is_current) const override;
     mvcc::placed_sagas const* sagas() const override;
 
     std::optional<storage::stored_value> get(std::string_view key) const override;

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <phantomdb/cluster/groups/feed_rows.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
+#include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/snapshot.hpp>
 #include <phantomdb/cluster/shards/page_cache.hpp>
 #include <phantomdb/mvcc/options.hpp>
 
 #include <algorithm>
+#include <limits>
 #include <tuple>
 #include <utility>
 
@@ -128,6 +131,20 @@ bool group_snapshot::enter_feeds(cursor_part<storage::database_snapshot>& part, 
     part.limit_to(border, {});
     part.enter_page(feed_page({part.from, part.to}, is_forward, page_bytes), is_forward);
     return true;
+}
+
+std::uint64_t group_snapshot::loss_generation(bool is_current) const {
+    if (is_current) node_.root().catch_up();
+    storage::database_snapshot const root = node_.root().shard().stored();
+    auto const sum = [&](auto key_of, auto weight_of) {
+        std::string const from = key_of(0), to = key_of(std::numeric_limits<group_id>::max());
+        std::uint64_t total = 0;
+        auto cursor = root.cursor(from, to);
+        for (cursor.seek(from); cursor.valid() && cursor.key() < to; cursor.next()) total += weight_of(cursor.value());
+        return total;
+    };
+    return sum(given_up_key, [](std::string_view) { return 1U; }) +
+           sum(rebuild_key, [](std::string_view record) { return codec::unpack<rebuild_record>(record).generation(); });
 }
 
 }  // namespace phantomdb::cluster

@@ -3,6 +3,7 @@
 
 #include <phantomdb/instance/system/outcome_expiry.hpp>
 #include <phantomdb/instance/system/outcome_records.hpp>
+#include <phantomdb/mvcc/group_rows.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 
 #include <algorithm>
@@ -80,6 +81,13 @@ bool has_commit_in_doubt(mvcc::local_shard& shard, std::string const& absent_key
     }
 }
 
+/// An ID ends with this number, because a missing record proves an abort only if no group has lost commits since.
+std::uint16_t loss_generation(mvcc::local_shard const& shard, bool is_current) {
+    if (shard.router() == nullptr) return 0;
+    storage::database_snapshot const snapshot = shard.newest();
+    return static_cast<std::uint16_t>(mvcc::group_rows::of(snapshot)->loss_generation(is_current));
+}
+
 /// The transaction's lock and its record may be in any Raft group.
 std::optional<std::string> read_outcome_in_groups(mvcc::local_shard& shard, std::string_view id) {
     mvcc::transaction_options options;
@@ -91,6 +99,9 @@ std::optional<std::string> read_outcome_in_groups(mvcc::local_shard& shard, std:
         if (watcher.latest(key)) return "committed";
         if (!has_ended) return "in progress";
         if (number_of(id.substr(0, id_digits / 2)) < known_since(watcher.latest_view())) return std::nullopt;
+        // The IDs of earlier releases end with random digits, which matter only after the first loss.
+        std::uint16_t const losses = loss_generation(shard, true);
+        if (losses != 0 && losses != number_of(id.substr(id_digits - 2 * sizeof losses))) return std::nullopt;
         return "aborted";
     } catch (error const& failure) {  // A group has changed its leader.
         if (failure.code != errc::serialization_failure) throw;
@@ -116,7 +127,8 @@ void give_up_outcomes(exec::sql_transaction& transaction, std::int64_t now) {
 void lock_outcome(exec::sql_transaction& transaction, std::string_view id) { transaction.lock(outcome_key(id)); }
 
 std::string new_outcome_id(mvcc::local_shard& shard, exec::sql_transaction& transaction, std::int64_t now) {
-    std::string id = digits_of(static_cast<std::uint64_t>(now)) + digits_of(chance());
+    std::string id =
+        digits_of(static_cast<std::uint64_t>(now)) + digits_of(chance() << 16 | loss_generation(shard, false));
     lock_outcome(transaction, id);
     erase_old(shard, transaction, now);
     return id;
