@@ -105,6 +105,8 @@ private:
     bool holds_in(owner_type const& owner, group_id group, std::string_view key, mvcc::lock_mode mode) const;
     void count_root_locks(owner_type const& owner);
     lock_result order_locks(owner_type& owner, group_id group, lock_order& order);
+    /// Makes the leader prove its leadership.
+    std::uint64_t confirmed_epoch(group_id group) const;
     void keep_rows(lock_order const& order, lock_result& result);
     void check_tables(owner_type const& owner, std::vector<std::string> const& tables,
                       std::uint64_t schema_version) const;
@@ -145,7 +147,8 @@ private:
     std::set<std::string, std::less<>> exclusive_tables_;  // Some may have been released.
     std::map<group_id, storage::write_batch> direct_writes_;
     std::optional<attempt> attempt_;
-    bool finishes_prepared_ = false;  // The prepared transaction has the locks of the shards.
+    bool finishes_prepared_ = false;                       // The prepared transaction has the locks of the shards.
+    std::map<group_id, std::uint64_t> unconfirmed_locks_;  // These epochs have granted locks since their last proof.
     bool defers_tables_ = false, needs_all_definitions_ = false, leaves_catalog_ = false, gives_way_ = false;
 };
 

@@ -121,6 +121,14 @@ void distributed_transaction::require_locks() const {
     for (auto const& [group, part] : parts_) {
         if (part != nullptr) part->require_locks();
     }
+    // No commit will show whether the rows that came with these locks are those of a deposed leader.
+    for (auto const& [group, epoch] : unconfirmed_locks_) {
+        if (parts_.contains(group) && confirmed_epoch(group) != epoch) throw coordinator::lost_error();
+    }
+}
+
+std::uint64_t distributed_transaction::confirmed_epoch(group_id group) const {
+    return codec::unpack<read_result>(node_.ask(group, group_request_kind::read, codec::pack(read_request()))).epoch;
 }
 
 // ---- taking locks ----
@@ -154,7 +162,7 @@ lock_result distributed_transaction::order_locks(owner_type& owner, group_id gro
         std::lock_guard const hold(knowledge_->mutex);
         knowledge_->is_root_current = group == root_group;
         if (group != root_group && locks_in(owner, group) > 0)
-            knowledge_->epochs[group] = contact(owner, group).epoch();
+            unconfirmed_locks_[group] = knowledge_->epochs[group] = contact(owner, group).epoch();
     }
     if (group != root_group && locks_in(owner, group) == 0) parts_.erase(group);
     if (result.status == order_status::moved ||
@@ -500,12 +508,11 @@ bool distributed_transaction::confirm_reads(owner_type& owner, bool will_commit)
         else owner.require_own_epoch();
     }
     for (auto const& [group, epoch] : unconfirmed) {
-        auto const result =
-            codec::unpack<read_result>(node_.ask(group, group_request_kind::read, codec::pack(read_request())));
-        if (result.epoch == epoch) continue;
+        if (confirmed_epoch(group) == epoch) continue;
         if (locks_in(owner, group) > 0) throw coordinator::lost_error();
         return false;
     }
+    if (!will_commit) unconfirmed_locks_.clear();
     return true;
 }
 
