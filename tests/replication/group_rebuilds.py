@@ -61,7 +61,7 @@ class GroupRebuilds(FaultyCluster):
         survivor, second = (number for number in self.nodes_of_group_1() if number != leader)
         self.assertEqual(self.retry(1, "update t set n = 1; select phantom.rebuild_plan()"), ["No Raft group needs a rebuild."])
         self.eventually(self.nodes[survivor], f"set phantomdb.read_consistency = salvage; select n from t where id = {key}", ["1"])
-                # Without this option, the node would close the session if it had led the root group before it was cut off.
+        # Without this option, the node would close the session if it had led the root group before it was cut off.
         stranded = self.enterContext(Client(self.nodes[leader], options="-c phantomdb.on_follower=serve"))
         stranded(f"update t set n = 1 where id = {key}")
         self.await_health()
@@ -93,6 +93,8 @@ class GroupRebuilds(FaultyCluster):
         for table in ("widened", "emptied", "earlier"):
             self.retry(1, TABLE.replace(" t ", f" {table} ").replace("400), 0", "400), 7"))
         self.retry(1, "alter table earlier alter n type real")
+        aborted = "begin; select phantom.transaction_id(); rollback"
+        [earlier_id] = self.retry(1, aborted)
         self.await_health()
         time.sleep(1)  # The survivor receives the outcome of the PREPARE.
         self.nodes[survivor].stop()
@@ -112,7 +114,11 @@ class GroupRebuilds(FaultyCluster):
 
         plan = "select phantom.rebuild_plan()"
         self.assertIn("public.widened was truncated or rewritten", "".join(self.retry(survivor, plan)))
+        reader = self.enterContext(Client(self.nodes[survivor], options="-c phantomdb.on_follower=serve"))
+        self.nodes[survivor].wait(lambda: reader(
+            f"rollback; begin isolation level repeatable read; select n from t where id = {there}")[-1] == "5", scaled(100))
         report = self.rebuild()
+        self.assertEqual(reader("select distinct n from widened; rollback"), ["40001"])
         self.assertIn("missed a truncation or rewrite of public.widened", report)
         self.assertIn(report.strip(), "\n".join(self.retry(survivor, plan)))
         self.assertTrue(list(self.folder.glob("node*/data/fenced-1-rows-*")))
@@ -122,6 +128,10 @@ class GroupRebuilds(FaultyCluster):
         self.assertEqual(self.retry(survivor, "select id from t where n <> 0"), [there], report)
         writes = "set lock_timeout = 5000; update t set n = 2; insert into later select id from t on conflict do nothing"
         self.assertEqual(self.retry(survivor, f"{writes}; {TOTAL} join later using (id); select * from phantomdb_check()"), ["400|800"])
+        # The survivor may lack the record of an earlier transaction, whatever the time in its ID.
+        [later_id] = self.retry(survivor, aborted)
+        statuses = [f"select coalesce(phantom.transaction_status('7{name[1:]}'), 'unknown')" for name in (earlier_id, later_id)]
+        self.eventually(self.nodes[survivor], "; ".join(statuses), ["unknown", "aborted"])
         self.await_health()
 
     def test_the_rows_of_a_move_that_both_survivors_have_missed_are_saved(self) -> None:

@@ -38,16 +38,16 @@ public:
     }
 
     /// Takes part in the group from now on. A consistent read waits for `read_timeout` at most.
-    void start(shared_timeout const& read_timeout, bool is_rebuilding) {
+    void start(shared_timeout const& read_timeout, bool has_rebuild) {
         auto barrier = [raft = raft_, read_timeout] { raft->wait_for_reads(read_timeout->load(), {}, true); };
         served_ = node_.attach(role_.group(), {shard_, raft_->times(), std::move(barrier)});
-        if (is_rebuilding) served_->note_rebuild();
+        if (has_rebuild) served_->note_rebuild();
         raft_->start(*this);
     }
 
     /// See `group_role::follow_rebuild`. Any thread may call this after `start`.
     void follow_rebuild(std::optional<rebuild_record> const& rebuild, group_role::clock::time_point current_at) {
-        if (rebuild && rebuild->stage != rebuild_stage::finished) served_->note_rebuild();
+        if (rebuild) served_->note_rebuild();
         role_.follow_rebuild(rebuild, current_at);
     }
 

@@ -197,7 +197,11 @@ private:
     }
 
     void finish(std::string_view report) {
-        for (auto& [group, step] : plan_.steps) step.record.stage = rebuild_stage::finished;
+        group_time const after_repair = node_.times().issue().time;
+        for (auto& [group, step] : plan_.steps) {
+            step.record.stage = rebuild_stage::finished;
+            step.record.gap_to = after_repair;  // The group refuses earlier snapshots.
+        }
         storage::write_batch batch;
         batch.erase_span(recovered_outcome_prefix(), codec::prefix_end(recovered_outcome_prefix()));
         constexpr std::size_t most_bytes = std::size_t{16} << 20;

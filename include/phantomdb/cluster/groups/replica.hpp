@@ -63,8 +63,8 @@ public:
     /// See `state_machine::hold_writers`. The root group's host does this by itself.
     bool hold_writers(bool holds);
 
-    /// Must be called before a replica takes part in a group whose rebuild is unfinished.
-    void note_rebuild() { may_be_rebuilding_ = true; }
+    /// Must be called before a replica takes part in a group that is being rebuilt, or was.
+    void note_rebuild() { has_rebuild_ = true; }
 
     // ---- for the node ----
 
@@ -122,6 +122,8 @@ private:
     std::optional<commit_record> stored_record(commit_id id) const;
     /// Until its rebuild is finished, a group may have outdated rows, so it serves no shard.
     bool is_rebuilding() const;
+    /// Throws `not_served_here` during a rebuild, and `serialization_failure` for a snapshot from before its end.
+    void require_repaired_rows(group_time time) const;
     /// A new leader must hear the oracle before it commits, because its predecessor may have served later snapshots.
     void require_time(std::uint64_t epoch);
 
@@ -134,7 +136,7 @@ private:
     std::unique_ptr<load_meter> const load_;
     // These count the lock orders that give way in a deadlock.
     std::atomic<std::uint64_t> yielding_orders_{0}, ended_yielding_orders_{0};
-    std::atomic<bool> has_history_{false}, may_be_rebuilding_{false};
+    std::atomic<bool> has_history_{false}, has_rebuild_{false};
     std::atomic<raft::term_number> leading_term_{0};
     std::atomic<std::uint64_t> timed_epoch_{0};
     // The root group's host has its own participant, so these two are null there.

@@ -119,7 +119,17 @@ std::uint64_t group_replica::require_leader() const {
 }
 
 bool group_replica::is_rebuilding() const {
-    return may_be_rebuilding_ && find_unfinished_rebuild(node_.root().shard().stored(), group_);
+    return has_rebuild_ && find_unfinished_rebuild(node_.root().shard().stored(), group_);
+}
+
+void group_replica::require_repaired_rows(group_time time) const {
+    auto const rebuild = has_rebuild_ ? find_rebuild(node_.root().shard().stored(), group_) : std::nullopt;
+    if (!rebuild) return;
+    if (rebuild->stage != rebuild_stage::finished) throw not_served_here();
+    if (time >= rebuild->gap_to) return;
+    throw error(errc::serialization_failure,
+                "Raft group " + std::to_string(group_) + " was rebuilt after this snapshot")
+        .with_hint("Run the transaction again.");
 }
 
 // ---- reads ----
@@ -180,7 +190,7 @@ resolved_moment group_replica::resolve(opened_moment const& opened, wanted_keys 
 
 read_result group_replica::read(opened_moment const& opened, read_request const& request,
                                 mvcc::interrupt const* cancel) const {
-    if (!request.claims.empty() && is_rebuilding()) throw not_served_here();
+    if (!request.claims.empty()) require_repaired_rows(opened.time);
     // A snapshot with a time has the schema version and the map of that time, so it need not wait for their changes.
     bool const reads_version = opened.time == newest_time;
     std::string const version_key = group_key(group_key_kind::schema_version);

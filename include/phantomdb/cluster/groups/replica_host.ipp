@@ -322,7 +322,7 @@ private:
         record(std::move(roster));
         if (auto const attach = settings().attach_archive)
             opened->keep_for_archive(attach(self.group, *opened->shard()));
-        opened->start(read_timeout_, rebuild && rebuild->stage != rebuild_stage::finished);
+        opened->start(read_timeout_, rebuild.has_value());
         return opened;
     }
 

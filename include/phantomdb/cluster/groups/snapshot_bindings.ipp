@@ -68,8 +68,12 @@ bool group_snapshot::read_own_replica_of(std::set<std::uint32_t> const& objects)
     group_moment const root{root_, {}, {}, root_.lsn()};
     auto opened = group == root_group ? without_prepared(root) : open_as_it_is(node_, *replica);
     if (!opened) return false;
-    read_result const result = replica->read(*opened, ownership, nullptr);
-    if (result.is_moved || result.schema_version != schema_version()) return false;
+    try {
+        read_result const result = replica->read(*opened, ownership, nullptr);
+        if (result.is_moved || result.schema_version != schema_version()) return false;
+    } catch (not_served_here const&) {
+        return false;  // The group is being rebuilt.
+    }
 
     mode_ = read_mode::own_replicas;
     map_ = std::move(metadata.map);
