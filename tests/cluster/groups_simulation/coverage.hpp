@@ -17,6 +17,9 @@ namespace phantomdb::test::groups {
     X(serializable_commit, "commits under SERIALIZABLE") \
     X(attempt_commit, "attempts that committed in one call") \
     X(attempt_failure, "attempts that had to run again") \
+    X(torn_lookup, "attempts that read an index and a row of different age") \
+    X(feed_write, "writes to a change feed") \
+    X(slow_prepare, "large commits on a slow link") \
     X(one_group_read, "statements that read one group without a time") \
     X(timed_read, "statements that read at a time") \
     X(forward_scan, "forward scans") \
@@ -39,6 +42,10 @@ namespace phantomdb::test::groups {
     X(prepared_abort, "aborts after a prepare") \
     X(forgotten_record, "commit records that were deleted") \
     X(move, "moves of a shard") \
+    X(rebuild, "rebuilt groups") \
+    X(interrupted_rebuild, "rebuilds that a fault interrupted") \
+    X(second_loss, "majorities that were lost during the rebuild of another group") \
+    X(incomplete_commit, "commits that a rebuild listed as incomplete") \
     X(election, "elections") \
     X(oracle_change, "changes of the oracle") \
     X(lost_entry, "log entries that an election cut off") \

@@ -58,9 +58,9 @@ def build_program(build: Path) -> Path:
     objects: dict[Path, str] = {}
     for unit in json.loads((build / "compile_commands.json").read_text()):
         source = Path(unit["file"])
-        if source.parent.parent != build / "generated" or source in objects:
-            continue
-        if not any(include in source.read_text() for include in includes):
+        is_simulation = source.parts[-2:] == ("groups_simulation", "joined.cpp")  # It inlines edited headers too.
+        is_edited = source.parent.parent == build / "generated" and any(include in source.read_text() for include in includes)
+        if source in objects or not (is_simulation or is_edited):
             continue
         print(f"Compiling {source.name}", flush=True)
         compiler, *options = shlex.split(unit["command"])
@@ -70,7 +70,7 @@ def build_program(build: Path) -> Path:
         objects[source] = options[options.index("-o") + 1] = str(folder / f"{source.parent.name}_{source.stem}.o")
         subprocess.run([compiler, f"-I{folder}", "-include", "planted.hpp", *options, "-w"], cwd=build, check=True)
     commands = subprocess.check_output(["ninja", "-t", "commands", "-s", "simulate_groups"], cwd=build, text=True)
-    linker, *options = (word for word in shlex.split(commands) if word not in (":", "&&"))
+    linker, *options = (word for word in shlex.split(commands) if word not in (":", "&&") and not word.endswith("joined.cpp.o"))
     program = folder / "simulate_groups"
     options[options.index("-o") + 1] = str(program)
     subprocess.run([linker, *objects.values(), *options], cwd=build, check=True)

@@ -40,9 +40,11 @@ node_process::node_process(world& context, node_id node, std::deque<raft_group>&
     };
     raft_replica::host const host{id_, domain_, *this, std::make_shared<cluster::node_time>(), wall_clock};
     for (raft_group& group : groups) {
-        if (!group.members().contains(id_)) continue;
+        if (!group.has_files_on(id_)) continue;
         raft::log_index checkpoint = predecessor != nullptr ? predecessor->replicas_.at(group.id())->applied() : 1;
-        if (world_.random.chance(1, 2)) checkpoint = 1 + world_.random.below(checkpoint);
+        // A real node replays the committed part of the root's log, and so knows of a rebuild before its groups start.
+        bool const is_replayed = world_.has_lost_commits && group.id() == cluster::root_group;
+        if (!is_replayed && world_.random.chance(1, 2)) checkpoint = 1 + world_.random.below(checkpoint);
         replicas_[group.id()] = std::make_unique<raft_replica>(world_, group, host, checkpoint);
     }
     services_ = std::make_unique<services>(*this, *replicas_.at(cluster::root_group));
@@ -53,6 +55,7 @@ node_process::node_process(world& context, node_id node, std::deque<raft_group>&
         replica->start(group == cluster::root_group ? services_->groups.root()
                                                     : *services_->groups.attach(group, replica->parts()));
     }
+    follow_rebuilds();
     world_.clock.after(&domain_, world_.random.below(process_tick_ms), [this] { tick(); });
 }
 
@@ -116,8 +119,16 @@ void node_process::advanced(std::span<storage::logged_batch const> batches, raft
     services_->shards.advanced(last.index);
 }
 
+void node_process::follow_rebuilds() {
+    if (!world_.has_lost_commits) return;
+    for (auto const& [group, replica] : replicas_) {
+        if (auto const rebuild = cluster::find_rebuild(root().stored(), group)) replica->follow_rebuild(*rebuild);
+    }
+}
+
 void node_process::tick() {
     if (!is_running_) return;
+    follow_rebuilds();
     services_->calls.tick();
     services_->leader_side.tick();
     services_->shards.tick();

@@ -55,6 +55,7 @@ private:
     void around_commit(storage::write_batch&, std::function<void()> const& commit) override { commit(); }
     void follow(raft_replica& replica, node_id leader, raft::term_number term) override;
     void advanced(std::span<storage::logged_batch const> batches, raft::entry_id last, bool skips) override;
+    void follow_rebuilds();
     void tick();
 
     world& world_;

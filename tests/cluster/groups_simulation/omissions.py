@@ -125,6 +125,7 @@ OMISSIONS: dict[str, list[Edit]] = {
     "outcome_to_all_at_once": [falsify("two_phase.ipp", "decided && others.front() == root_group")],
     "attempt_trusts_its_reads": [falsify("replica_orders.ipp", "(row && row->lsn > order.reads->position)")],
     "read_trusts_any_leader": [replace("replica.ipp", "bool const is_trusted = ", "bool const is_trusted = OMIT || ")],
+    "locks_without_writes_stay_unconfirmed": [falsify("transaction.ipp", "confirmed_epoch(group) != epoch")],
     "deadlocks_across_groups_stay": [skip("node.ipp", "deadlocks_->tick();")],
     "unlocked_writes_overtake": [skip("replica_orders.ipp", "await_earlier_writers(history_,")],
     "failed_prepare_keeps_its_lock": [skip("replica_orders.ipp", "if (caller.owner != nullptr) shard().locks().release_since(")],
@@ -137,4 +138,14 @@ OMISSIONS: dict[str, list[Edit]] = {
     "outcome_passes_loss": [replace("replica_orders.ipp", "> known_losses)", "> known_losses && !OMIT)")],
     "serializable_skips_barrier": [replace("snapshot.ipp", "= needs_barrier_ ?", "= !OMIT && needs_barrier_ ?")],
     "open_snapshots_are_not_reported": [skip("snapshot_reports.ipp", "needs.times.insert(one.time);")],
+    "mark_must_end_its_batch": [
+        replace("cluster/coordinator.hpp", "entry->second->mark == key", "entry->second->mark == key && (!OMIT || batch.bytes.ends_with(key))")],
+    "attempt_reports_torn_reads": [falsify("attempt_errors.hpp", "!depends_on_rows(failure)")],
+    "large_commit_gets_no_time": [skip("two_phase.ipp", "await_other_prepares(id, participants[i], round);")],
+
+    # ---- rebuilds ----
+    "survivor_lacks_outcomes": [skip("rebuild.ipp", "outcomes.put(")],
+    "gap_ignores_undecided": [replace("rebuild.ipp", "survivor.oldest_undecided", "OMIT ? newest_time : survivor.oldest_undecided")],
+    "old_snapshot_reads_survivor": [replace("replica.ipp", "time >= rebuild->gap_to", "OMIT || time >= rebuild->gap_to")],
+    "survivor_keeps_old_shards": [skip("rebuild_repair.hpp", "restore_ownership(group, *map);")],
 }

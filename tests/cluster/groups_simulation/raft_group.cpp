@@ -19,6 +19,23 @@ void raft_group::set_member(node_id node, raft_replica* replica) {
     if (std::exchange(members_[node], replica) == leader_) leader_ = nullptr;
 }
 
+void raft_group::lose_all_but(node_id survivor, raft::log_index last) {
+    world_.trace("group ", id_, ": only node ", survivor, " survives, with ", last, " of ", entries_.size(),
+                 " entries");
+    survivor_ = survivor;
+    entries_.resize(last);
+    committed_ = std::min(committed_, last);
+}
+
+void raft_group::force(raft_replica& survivor, raft::term_number term) {
+    world_.trace("group ", id_, ": node ", survivor.node(), " becomes the only voter");
+    members_ = {{survivor.node(), &survivor}};
+    leader_ = nullptr;
+    term_ = term;
+    commit_up_to(entries_.size());
+    survivor.hear(raft::nobody, term, committed_);
+}
+
 bool raft_group::has_quorum(raft_replica const& replica) const {
     auto const is_reached = [&](auto const& member) {
         return member.second != nullptr && replica.reaches(*member.second);

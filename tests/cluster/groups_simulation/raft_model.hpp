@@ -7,12 +7,15 @@
 #include "cluster/groups_simulation/world.hpp"
 
 #include <phantomdb/cluster/group_member.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
+#include <phantomdb/cluster/groups/replica_report.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
 
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -49,6 +52,11 @@ public:
     /// Stands for the heartbeats and timeouts of 50 ms.
     void tick();
 
+    /// Returns whether the node is a member, and still has its files.
+    bool has_files_on(node_id node) const { return members_.contains(node) && survivor_.value_or(node) == node; }
+    /// Destroys the files of all other members, which must have crashed. The survivor's log ends at `last`.
+    void lose_all_but(node_id survivor, raft::log_index last);
+
 private:
     friend class raft_replica;
 
@@ -58,6 +66,8 @@ private:
     void append(std::string batch);
     void commit_up_to(raft::log_index index);
     void inform_members();
+    /// Stands for the messages of `cluster::next_forced_append`.
+    void force(raft_replica& survivor, raft::term_number term);
 
     world& world_;
     group_id const id_;
@@ -67,6 +77,7 @@ private:
     raft_replica* leader_ = nullptr;
     std::map<node_id, raft_replica*> members_;
     std::uint64_t agreed_at_ = 0;
+    std::optional<node_id> survivor_;
 };
 
 /// A process implements this to hear what its replicas do.
@@ -107,6 +118,8 @@ public:
     /// Joins the group, and reports to `served` from now on.
     void start(cluster::group_replica& served);
     void crash();
+    void follow_rebuild(cluster::rebuild_record const& rebuild);
+    cluster::replica_report report() const;
     /// Applies nothing for a while, as on a slow disk.
     void stall(std::uint64_t duration_ms) { stalled_until_ = world_.clock.now() + duration_ms; }
 
@@ -134,7 +147,7 @@ private:
     host const host_;
     bool is_running_ = true, is_applying_ = false;
     node_id leader_ = raft::nobody;
-    raft::term_number term_ = 0;
+    raft::term_number term_ = 0, rebuild_term_ = 0;
     std::uint64_t epoch_ = 0, lost_leaderships_ = 0;
     raft::log_index applied_ = 0, committed_ = 0, proposed_ = 0;
     std::uint64_t heard_at_ = 0, deaf_until_ = 0, stalled_until_ = 0;

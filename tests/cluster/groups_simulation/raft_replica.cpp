@@ -24,7 +24,10 @@ public:
     bool is_refused(storage::lsn_type) const override { return false; }
     storage::lsn_type durable() const override { return replica_.applied_; }
     storage::lsn_type last() const override { return replica_.applied_; }
-    void read(storage::lsn_type, storage::log_reader const&) override {}
+    void read(storage::lsn_type from, storage::log_reader const& reader) override {
+        if (replica_.served_ == nullptr) return;  // The store is opening, and the replica applies the log itself.
+        for (; from <= replica_.applied_; ++from) reader(from, replica_.group_.entries()[from - 1].batch);
+    }
     void truncate(storage::lsn_type) override {}
     storage::log_statistics statistics() const override { return {}; }
     epoch_type epoch() const override { return replica_.epoch_; }
@@ -75,6 +78,27 @@ void raft_replica::crash() {
     epoch_ = 0;
     ++lost_leaderships_;
     group_.set_member(node(), nullptr);
+}
+
+// ---- rebuilds ----
+
+void raft_replica::follow_rebuild(cluster::rebuild_record const& rebuild) {
+    if (rebuild.survivor != node()) throw violation("a rebuild chooses a replica that is lost");
+    rebuild_term_ = rebuild.term;
+    served_->note_rebuild();
+    if (rebuild.stage == cluster::rebuild_stage::forcing && group_.term_ < rebuild.term)
+        group_.force(*this, rebuild.term);
+}
+
+cluster::replica_report raft_replica::report() const {
+    cluster::replica_report result;
+    result.group = group();
+    result.id = node();
+    result.term = group_.term_;
+    for (auto const& [member, replica] : group_.members_) result.voters.insert(member);
+    result.applied = applied_;
+    result.log = {{group_.entries_.back().term, group_.entries_.size()}, rebuild_term_};
+    return result;
 }
 
 // ---- terms ----

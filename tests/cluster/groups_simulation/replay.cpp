@@ -43,8 +43,9 @@ public:
             });
         }
         for (auto const& [id, commit] : commits_) {
-            if (commit.groups != std::set(commit.record.participants.begin(), commit.record.participants.end()))
-                throw violation("a transaction is committed in only some of its participants");
+            for (group_id const group : commit.record.participants) {
+                if (!commit.groups.contains(group)) result_.missing_parts.emplace(id, group);
+            }
         }
         return std::move(result_);
     }
@@ -121,9 +122,12 @@ private:
         if (record.state == commit_state::prepared && !prepared_.insert(change.commit).second &&
             decided != commits_.end())
             throw violation("a committed transaction is prepared again");
+        if (record.state == commit_state::prepared) result_.prepared_parts.emplace(change.commit, change.group);
         if (record.state == commit_state::aborted)
             world_.count(prepared_.contains(change.commit) ? event::prepared_abort : event::refusal);
         if (record.state != commit_state::committed) return std::nullopt;
+        if (std::ranges::count(record.participants, change.group) == 0)
+            throw violation("a transaction is committed outside its participants");
         decided_commit& commit = commits_.try_emplace(change.commit, decided_commit{record, {}}).first->second;
         if (commit.record.time != record.time) throw violation("a commit has two times");
         if (!commit.groups.insert(change.group).second) throw violation("a transaction is committed twice");

@@ -6,6 +6,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 #include <vector>
 
 namespace phantomdb::test::groups {
@@ -25,9 +26,12 @@ struct replayed_logs {
     std::map<row_key, std::vector<row_change>> rows;
     /// It says for each commit in several groups when its first outcome was committed.
     std::map<cluster::commit_id, std::uint64_t> first_outcomes;
+    /// These participants have not applied a commit that others have.
+    std::set<std::pair<cluster::commit_id, group_id>> missing_parts;
+    std::set<std::pair<cluster::commit_id, group_id>> prepared_parts;
 };
 
-/// Throws `violation` if the participants of a commit disagree about its outcome or its time.
+/// Throws `violation` if the participants of a commit disagree about its time.
 replayed_logs replay(world& context, std::deque<raft_group> const& groups);
 
 }  // namespace phantomdb::test::groups

@@ -1,6 +1,8 @@
 // Runs the statements of a simulated transaction.
 #include "cluster/groups_simulation/session.hpp"
 
+#include <phantomdb/cluster/groups/attempt_errors.hpp>
+#include <phantomdb/mvcc/feed_records.hpp>
 #include <phantomdb/table/table_locks.hpp>
 
 namespace phantomdb::test::groups {
@@ -90,6 +92,8 @@ void session::write(std::vector<table> const& tables, short_path path, statement
         } catch (mvcc::statement_restart const&) {
             world_.count(path == short_path::attempt ? event::attempt_failure : event::statement_restart);
             if (!is_read_committed()) throw violation("a statement restarts above READ COMMITTED");
+        } catch (error const& failure) {
+            if (!groups().defers_locks() || !cluster::restarts_unchecked_attempt(failure)) throw;
         }
         if (!is_done) transaction_.rollback_to(mark);
         transaction_.release(mark);
@@ -254,6 +258,12 @@ void session::put(row_key key, std::int64_t balance) {
     std::uint64_t const replaces = locked != record_.effects.locked_versions.end() ? locked->second : 0;
     transaction_.put(key.bytes(), value.bytes());
     note_write(key, value, replaces);
+    if (world_.plan.has_feeds && (key.of == table::accounts || key.of == table::reserves)) {
+        world_.count(event::feed_write);
+        std::string const prefix = mvcc::feed_prefix(object_id(key.of), mvcc::feed_part::changes);
+        transaction_.put(prefix + cluster::big_endian(mvcc::unstamped) + cluster::big_endian(value.version),
+                         value.bytes());
+    }
     if (key.of != table::accounts) return;
     row_key const entry{table::index, key.row};
     transaction_.put(entry.bytes(), row_value{value.version}.bytes());

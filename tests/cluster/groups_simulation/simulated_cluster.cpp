@@ -141,7 +141,7 @@ void simulated_cluster::send(node_id from, node_id to, cluster::call_message con
     };
     auto const deliver = [&](bool is_late) {
         node_process* const target = processes_.at(to);
-        std::uint64_t delay_ms = from != to ? world_.hop_ms() : 0;
+        std::uint64_t delay_ms = from != to ? world_.hop_ms() + world::transfer_ms(message.body.size()) : 0;
         if (is_late) delay_ms += world_.random.below(world_.pick<std::uint64_t>({30, 300, 300, 4000}));
         world_.clock.after(&target->domain(), delay_ms,
                            [target, from, copy = message]() mutable { target->receive(from, std::move(copy)); });
@@ -196,8 +196,18 @@ void simulated_cluster::inject_long_fault(std::uint64_t duration_ms) {
     }
 }
 
-node_process* simulated_cluster::elect(group_id group) {
-    groups_[group].elect(0);
+void simulated_cluster::lose_majority(group_id group, node_id survivor, bool is_lagging) {
+    for (auto const& [node, replica] : groups_[group].members()) {
+        if (replica != nullptr && (node != survivor || is_lagging)) crash(*processes_.at(node));
+    }
+    raft::log_index const applied = processes_.at(survivor)->replicas().at(group)->applied();
+    raft::log_index const last = groups_[group].entries().size();
+    groups_[group].lose_all_but(survivor, is_lagging ? applied + world_.random.below(last - applied + 1) : last);
+    world_.has_lost_commits = true;
+}
+
+node_process* simulated_cluster::elect(group_id group, std::uint64_t unnoticed_ms) {
+    groups_[group].elect(unnoticed_ms);
     return leader_of(group);
 }
 

@@ -18,6 +18,7 @@ public:
     explicit simulated_cluster(world& context);
 
     std::deque<raft_group> const& groups() const { return groups_; }
+    std::map<node_id, node_process*> const& processes() const { return processes_; }
     /// Returns null if all nodes are down.
     node_process* any_running_process();
 
@@ -27,8 +28,11 @@ public:
 
     /// Cuts one link in one or both directions, cuts off a node in one direction, or suspends a process.
     void inject_long_fault(std::uint64_t duration_ms);
+    /// Destroys all replicas of the group but the survivor's, and restarts their nodes. With `is_lagging`, the survivor
+    /// restarts too, and keeps only a part of the entries that it has not applied.
+    void lose_majority(group_id group, node_id survivor, bool is_lagging);
     /// Elects a leader of the group, and returns its process, or null if the group has none.
-    node_process* elect(group_id group);
+    node_process* elect(group_id group, std::uint64_t unnoticed_ms = 0);
     node_process* leader_of(group_id group) const;
 
     /// Returns what keeps the cluster from being idle, or nothing. `with_records` also counts commit records.

@@ -4,7 +4,9 @@
 #include "cluster/groups_simulation/judge.hpp"
 #include "cluster/groups_simulation/lost_participant.hpp"
 #include "cluster/groups_simulation/moves.hpp"
+#include "cluster/groups_simulation/rebuild_trial.hpp"
 #include "cluster/groups_simulation/simulated_cluster.hpp"
+#include "cluster/groups_simulation/slow_prepare.hpp"
 #include "cluster/groups_simulation/workload.hpp"
 
 namespace phantomdb::test::groups {
@@ -37,6 +39,8 @@ scenario draw_scenario(world& context) {
     plan.limits.pages.write_slots = 1;
     plan.has_fast_timers = plan.has_faults && random.chance(1, 6);
     plan.has_long_fault = plan.has_faults && random.chance(1, 25);
+    plan.has_feeds = random.chance(1, 4);
+    plan.has_rebuild = plan.has_faults && random.chance(1, 4);
     return plan;
 }
 
@@ -54,19 +58,30 @@ public:
             run_burst(static_cast<std::int64_t>(40 / bursts / world_.plan.clients));
         }
         if (world_.plan.clients > 1 && world_.plan.levels == level_mix::mixed) probe_real_time_order();
+        if (world_.is_faulty && world_.plan.levels == level_mix::read_committed) probe_deposed_leader();
         if (world_.plan.has_long_fault) run_through_long_fault();
         world_.is_faulty = false;
         settle(false);
         commit_again();
         settle(world_.plan.limits.abandon_after < cluster::group_limits().abandon_after);
         replayed_logs const logs = replay(world_, cluster_.groups());
+        if (!logs.missing_parts.empty()) throw violation("a transaction is committed in only some of its participants");
         judge(world_, history_, logs);
         cluster_.compare_stores(logs);
-        if (!world_.plan.has_faults && world_.plan.groups > 3) lose_participant();
+        if (world_.plan.has_rebuild) return run_through_rebuild();
+        if (world_.plan.has_faults) return;
+        node_process& process = *cluster_.any_running_process();
+        if (world_.plan.groups > 3) {
+            run_task(process, [&] { race_outcome_with_loss(world_, cluster_, process); });
+        } else if (world_.plan.limits.abandon_after == cluster::group_limits().abandon_after &&
+                   world_.random.chance(1, 3)) {
+            run_task(process, [&] { commit_over_slow_link(world_, process); });
+        }
     }
 
     /// Returns false if a task does not end although its process has stopped.
     bool shut_down() {
+        world_.is_faulty = false;
         is_over_ = true;
         cluster_.shut_down();
         std::uint64_t const until = world_.clock.now() + longest_wait_ms;
@@ -103,10 +118,18 @@ private:
     }
 
     void run_burst(std::int64_t transactions) {
+        start_burst(transactions);
+        await_burst();
+    }
+
+    void start_burst(std::int64_t transactions) {
         for (unsigned client = 0; client < world_.plan.clients; ++client) start_client(client, transactions);
         if (world_.plan.has_moves) start_mover();
         if (world_.plan.has_moves && world_.plan.has_faults && world_.random.chance(1, 8)) start_mover();
         plan_fault(nullptr, static_cast<group_id>(world_.random.below(world_.plan.groups)), 200);
+    }
+
+    void await_burst() {
         if (!run_until([&] { return busy_clients_ + busy_movers_ == 0; }))
             throw violation(busy_clients_ > 0 ? "a client does not finish" : "a move does not finish");
     }
@@ -122,14 +145,53 @@ private:
         }
     }
 
-    void lose_participant() {
-        node_process* const process = cluster_.any_running_process();
-        ++busy_clients_;
-        process->run([=, this] {
-            catch_violations([&] { race_outcome_with_loss(world_, cluster_, *process); });
-            --busy_clients_;
+    /// A transaction on a deposed leader locks a key that the new leader has written, and commits without writes.
+    void probe_deposed_leader() {
+        constexpr std::uint64_t unnoticed_ms = 300;
+        node_process const* const process = cluster_.any_running_process();
+        if (process == nullptr) return;
+        row_key const key = any_account();
+        group_id const group = process->node().map()->group_of(key.bytes());
+        node_process* const deposed = cluster_.leader_of(group);
+        node_process* const leader = cluster_.elect(group, unnoticed_ms);
+        if (leader != nullptr && deposed != nullptr && leader != deposed)
+            world_.cut(leader->id(), deposed->id(), unnoticed_ms);
+        auto const lock = [key](session& client) {
+            return client.write({key.of}, short_path::none, [&] { client.lock_key(key); }), true;
+        };
+        start_transaction(
+            world_.plan.clients, [key](session& client) { return overwrite_row(client, key), true; },
+            [=, this] { start_transaction(world_.plan.clients, lock, [] {}, deposed); }, leader);
+        await_burst();
+    }
+
+    void run_task(node_process& process, std::function<void()> const& work) {
+        is_task_over_ = false;
+        process.run([=, this] {
+            catch_violations(work);
+            is_task_over_ = true;
         });
-        if (!run_until([&] { return busy_clients_ == 0; })) throw violation("a client does not finish");
+        if (!run_until([&] { return is_task_over_; })) throw violation("a task does not finish");
+    }
+
+    /// The operator repeats the call until all groups are rebuilt. Clients, moves and faults go on meanwhile.
+    void run_through_rebuild() {
+        constexpr std::uint64_t faults_ms = 20'000, limit_ms = 120'000;
+        world_.is_faulty = true;
+        start_burst(6);
+        do rebuilds_.plan_loss();
+        while (world_.random.chance(1, 4));
+        for (std::uint64_t const start = world_.clock.now(); !rebuilds_.is_finished(); run_for(100)) {
+            if (world_.clock.now() > start + faults_ms) world_.is_faulty = false;
+            if (world_.clock.now() > start + limit_ms) throw violation("a rebuild does not finish");
+            if (node_process* const leader = cluster_.leader_of(cluster::root_group))
+                run_task(*leader, [=, this] { rebuilds_.rebuild(*leader); });
+        }
+        world_.is_faulty = false;
+        await_burst();
+        settle(false);
+        rebuilds_.judge(history_, replay(world_, cluster_.groups()));
+        commit_again();
     }
 
     /// The fault begins amid one burst, and a second one runs after the records of silent processes have expired.
@@ -366,10 +428,11 @@ private:
 
     world& world_;
     simulated_cluster cluster_;
+    rebuild_trial rebuilds_{world_, cluster_};
     history history_;
     std::map<unsigned, node_process*> last_processes_;
     unsigned busy_clients_ = 0, busy_movers_ = 0, fault_percent_ = 0;
-    bool is_over_ = false;
+    bool is_over_ = false, is_task_over_ = false;
     std::optional<std::string> failure_;
 };
 

@@ -141,10 +141,23 @@ private:
         if (!world_.random.chance(1, 6)) any_write();
     }
 
+    void update_by_index() {
+        row_key const key{table::accounts, any_row()};
+        client_.write({key.of}, short_path::attempt, [&] {
+            row_value const entry = client_.get({table::index, key.row});
+            if (client_.get(key).version != entry.version && !world_.has_lost_commits) {
+                world_.count(event::torn_lookup);
+                throw error(errc::data_corrupted, "index entry without a row");
+            }
+            client_.put(key, client_.lock_row(key)->balance);
+        });
+    }
+
     void autocommit_write() {
-        switch (world_.random.below(4)) {
+        switch (world_.random.below(5)) {
             case 0: return transfer_at_once(short_path::attempt);
             case 1: return update(any_account(), 0, short_path::attempt);
+            case 2: return update_by_index();
             default: return change_item(short_path::attempt);
         }
     }

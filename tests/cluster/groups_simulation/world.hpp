@@ -39,6 +39,8 @@ struct scenario {
     unsigned slow_percent = 0;         ///< A client thinks for seconds after this many of its statements.
     std::uint64_t delay_ms = 0;        ///< A message usually takes up to this long.
     cluster::group_limits limits;
+    bool has_feeds = false;        ///< Writes of accounts and reserves add records to a change feed.
+    bool has_rebuild = false;      ///< In the end, a group loses its majority and is rebuilt.
     bool has_fast_timers = false;  ///< The other nodes expire records as if `slow_node` had been suspended.
     bool has_long_fault = false;   ///< A link or a process fails for minutes, while bursts of transactions go on.
     static constexpr node_id slow_node = 2;
@@ -59,13 +61,16 @@ public:
     scheduler& clock;
     sim::random_source random;
     scenario plan;
-    bool is_faulty = false;  ///< It turns false when the run begins to settle.
+    bool is_faulty = false;         ///< It turns false when the run begins to settle.
+    bool has_lost_commits = false;  ///< Indexes may then differ from their tables.
 
     template <class T>
     T pick(std::initializer_list<T> choices) {
         return choices.begin()[random.below(choices.size())];
     }
 
+    /// Only the messages of large commits take time for their size.
+    static std::uint64_t transfer_ms(std::size_t bytes) { return bytes < 100'000 ? 0 : bytes / 200; }
     std::uint64_t hop_ms() { return random.below(plan.delay_ms + 1); }
 
     /// Returns a number above all earlier ones. It orders what happens within one millisecond.

@@ -1,0 +1,44 @@
+/// @file Defines `rebuild_trial`, in which groups lose their majority and an operator rebuilds them amid other faults.
+#pragma once
+
+#include "cluster/groups_simulation/history.hpp"
+#include "cluster/groups_simulation/simulated_cluster.hpp"
+
+#include <phantomdb/cluster/groups/rebuild.hpp>
+
+#include <map>
+#include <set>
+#include <vector>
+
+namespace phantomdb::test::groups {
+
+/// The simulation keeps the trial until all tasks have ended.
+class rebuild_trial {
+public:
+    rebuild_trial(world& context, simulated_cluster& cluster) : world_(context), cluster_(cluster) {}
+
+    /// Lets one replica of an intact group fall behind, and destroys the others a moment later.
+    void plan_loss();
+    bool is_finished() const;
+    /// Calls the rebuild once, and aims faults at its steps. A task of the root group's leader runs this.
+    void rebuild(node_process& process);
+
+    /// Throws `violation` unless the reports name all that was lost, and no refused transaction has taken effect.
+    void judge(history const& told, replayed_logs const& logs) const;
+
+private:
+    class host;
+
+    void judge_reports(replayed_logs const& logs) const;
+    void judge_accounts() const;
+
+    world& world_;
+    simulated_cluster& cluster_;
+    std::set<group_id> victims_;
+    std::map<group_id, replayed_logs> logs_at_loss_;
+    std::uint64_t last_loss_ = 0;  // This is a `world::next_moment`.
+    std::map<group_id, cluster::rebuild_gap> gaps_;
+    std::set<row_key> rows_in_unknown_shards_;
+};
+
+}  // namespace phantomdb::test::groups
