@@ -119,6 +119,7 @@ class GroupRebuilds(FaultyCluster):
             f"rollback; begin isolation level repeatable read; select n from t where id = {there}")[-1] == "5", scaled(100))
         report = self.rebuild()
         self.assertEqual(reader("select distinct n from widened; rollback"), ["40001"])
+        self.assertIn("was rebuilt after", reader("\\echo :LAST_ERROR_MESSAGE")[0])
         self.assertIn("missed a truncation or rewrite of public.widened", report)
         self.assertIn(report.strip(), "\n".join(self.retry(survivor, plan)))
         self.assertTrue(list(self.folder.glob("node*/data/fenced-1-rows-*")))

@@ -289,7 +289,8 @@ std::vector<mvcc::queued_commit> group_history::late_commits(group_moment const&
             cancel != nullptr ? cancel->check() : check_cancelled();
             if (around_.now() >= until) {
                 throw error(no_leader_answers, "the outcome of a transaction that writes these rows is not known")
-                    .with_detail("One of the Raft groups in which it commits has no leader.")
+                    .with_detail(
+                        "One of the Raft groups in which it commits has no leader, or is still receiving its rows.")
                     .with_hint("Try again. phantom.groups shows the groups and their leaders.");
             }
             around_.wait(hold, changed_, is_over, interrupt_poll);

@@ -31,9 +31,10 @@ struct rebuild_record {
     raft::node_id survivor = raft::nobody;  ///< The Raft ID of the replica whose log the group continues.
     std::uint32_t last_replica = 0;         ///< The value of `group_record::last_replica` before the rebuild.
     raft::term_number term = 0;             ///< The survivor changes its membership in this term.
-    group_time gap_from = 0, gap_to = 0;    ///< Commits with times in this range may be missing.
-    group_time last_entry = 0;              ///< The survivor had applied no commit with a later time.
-    std::uint64_t schema_version = 0;       ///< The survivor had applied at least this version.
+    /// Commits with times in this range may be missing. A finished rebuild refuses the snapshots below its end.
+    group_time gap_from = 0, gap_to = 0;
+    group_time last_entry = 0;         ///< The survivor had applied no commit with a later time.
+    std::uint64_t schema_version = 0;  ///< The survivor had applied at least this version.
 
     bool fences(raft::node_id id) const { return id != survivor && (id >> 32) <= last_replica; }
     /// Returns a number that rises with each stage of each rebuild of the group.

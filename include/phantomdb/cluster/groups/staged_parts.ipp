@@ -82,7 +82,7 @@ void distributed_transaction::stage(owner_type& owner, mvcc::own_writes const& w
             for (auto const& [group, entries] : blocks) parts[group].put(block_key, entries);
         };
         part.for_each(divide_block, [](std::string_view) {}, [](std::string_view, std::string_view) {});
-        require_locks();
+        throw_if_locks_are_lost();
         if (owner.link() != nullptr) owner.link()->require_locks();
         staged_->commit_parts(owner, parts);
     });

@@ -105,6 +105,8 @@ private:
     bool holds_in(owner_type const& owner, group_id group, std::string_view key, mvcc::lock_mode mode) const;
     void count_root_locks(owner_type const& owner);
     lock_result order_locks(owner_type& owner, group_id group, lock_order& order);
+    /// Unlike `require_locks`, this makes no call, and so misses a leader that does not know that it is deposed.
+    void throw_if_locks_are_lost() const;
     /// Makes the leader prove its leadership.
     std::uint64_t confirmed_epoch(group_id group) const;
     void keep_rows(lock_order const& order, lock_result& result);

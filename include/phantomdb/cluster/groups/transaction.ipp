@@ -117,10 +117,14 @@ void distributed_transaction::release_locks_since(owner_type& owner, std::size_t
     knowledge_->bytes = 0;
 }
 
-void distributed_transaction::require_locks() const {
+void distributed_transaction::throw_if_locks_are_lost() const {
     for (auto const& [group, part] : parts_) {
         if (part != nullptr) part->require_locks();
     }
+}
+
+void distributed_transaction::require_locks() const {
+    throw_if_locks_are_lost();
     // No commit will show whether the rows that came with these locks are those of a deposed leader.
     for (auto const& [group, epoch] : unconfirmed_locks_) {
         if (parts_.contains(group) && confirmed_epoch(group) != epoch) throw coordinator::lost_error();

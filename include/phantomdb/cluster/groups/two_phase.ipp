@@ -33,6 +33,7 @@ std::chrono::milliseconds transfer_time(std::size_t bytes, group_limits const& l
 struct two_phase_commits::prepare_round {
     std::size_t missing_votes;
     milliseconds deadline;
+    std::atomic<std::size_t> unsent{missing_votes};
     bool has_failed = false;
     std::mutex mutex{};
     std::condition_variable changed{};
@@ -66,6 +67,7 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     prepare_round round{participants.size(), begun + transfer_time(bytes, node_.limits())};
 
     node_.in_parallel(participants.size(), [&](std::size_t i) {
+        --round.unsent;
         try {
             votes[i] = prepare(i, id);
         } catch (...) {
@@ -108,7 +110,7 @@ void two_phase_commits::await_other_prepares(commit_id id, group_id participant,
     while (node_.around().now() < round.deadline) {
         std::unique_lock hold(round.mutex);
         node_.around().wait(hold, round.changed, [&] { return round.is_over(); }, node_.limits().recover_after / 4);
-        if (round.is_over()) return;
+        if (round.is_over() || round.unsent > 0) return;  // Without tasks, this thread must send the others.
         hold.unlock();
         try {
             node_.ask(participant, group_request_kind::defer_recovery, codec::pack(id), nullptr, milliseconds(0));

@@ -54,7 +54,7 @@ void feed_keeper::expire(schema::object_id table) const {
     cluster::move_transaction transaction(shared_.replicated->groups(), {});
     if (!transaction.owner.lock(exec::table_lock_key(table), mvcc::lock_mode::key_share, mvcc::lock_wait::skip)) return;
     if (auto const current = shared_.catalog.settled()->table(table)) exec::expire_changes(transaction.owner, *current);
-    transaction.owner.commit();
+    if (transaction.owner.has_writes()) transaction.owner.commit();  // Confirming the lock alone would cost a call.
 }
 
 void feed_keeper::expire_outcomes() {
