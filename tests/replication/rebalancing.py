@@ -158,6 +158,27 @@ class Moves(Rebalancing):
         self.eventually(node, "select count(*) from phantom.shards where raft_group = 3", ["0"])
         self.assertEqual(self.sql(node, "select count(*) from a; select count(*) from b; select count(*) from c"), ["2000"] * 3)
 
+    def test_a_statement_finds_the_rows_that_have_moved_since_its_snapshot(self) -> None:
+        """The old group erases these rows, which must not look like a concurrent DELETE."""
+        node = self.cluster()[0]
+        servers.use_groups(node, 2)
+        self.sql(node, "create table t (id int primary key, n int); insert into t select generate_series(1, 300), 0")
+        gate = "(select true from pg_advisory_xact_lock_shared(1))"
+        statements = {
+            f"update t set n = 1 where {gate} and id % 3 = 0 returning id": self.enterContext(Client(node)),
+            f"delete from t where {gate} and id % 3 = 1 returning id": self.enterContext(Client(node)),
+            f"select id from t where {gate} and id % 3 = 2 for update": self.enterContext(Client(node)),
+        }
+        with Client(node) as keeper:
+            keeper("select pg_advisory_lock(1)")
+            for statement, client in statements.items():
+                client.send(statement)
+            self.eventually(node, "select count(*) from pg_locks where not granted", ["3"])
+            self.sql(node, "select phantom.set_goal('groups', '3')")
+            self.eventually(node, "select count(distinct raft_group), sum(rows) <= 300 from phantom.shard_spans", ["3|t"])
+        self.assertEqual([len(client.receive()) for client in statements.values()], [100] * 3)
+        self.assertEqual(self.sql(node, "select count(*), sum(n) from t"), ["200|100"])
+
     def split_for_size_and_join_a_family(self, node: servers.Phantomd) -> None:
         self.sql(node, f"create table notes (account int primary key, n int); insert into notes select i, 0 from generate_series(1, {ACCOUNTS}) i")
         self.sql(node, "select phantom.set_goal('shard_size', '300kB')")

@@ -263,6 +263,17 @@ std::pair<group_id, storage::lsn_type> group_snapshot::position_of(std::string_v
     return {group, find_binding(group)->position};
 }
 
+bool group_snapshot::has_changed_shard(std::string_view key) const {
+    node_.root().catch_up();
+    auto const claim_in = [&](group_map const& map) {
+        group_shard const* const shard = map.shard_of(key);
+        return shard != nullptr ? shard_claim{shard->number, shard->generation} : shard_claim{};
+    };
+    shard_claim const current = claim_in(*node_.map());
+    std::lock_guard const hold(mutex_);
+    return current != (map_ != nullptr ? claim_in(*map_) : shard_claim{});
+}
+
 // ---- keys ----
 
 bool group_snapshot::find_cached(std::string_view key, std::optional<storage::stored_value>& value) const {

@@ -562,6 +562,9 @@ mvcc::row_history::outcome distributed_transaction::follow_row(std::string& key,
     followed_row row{key, std::max(position, before ? before->lsn : 0)};
     for (;;) {
         row = codec::unpack<followed_row>(node_.ask(group, group_request_kind::follow, codec::pack(row)));
+        // A group erases the rows that have left it, and its history takes that for their deletion.
+        bool const is_row = row.key.size() > schema::id_bytes;  // A table's prefix stands for its truncation.
+        if (row.outcome == outcome::deleted && is_row && snapshot->has_changed_shard(row.key)) return outcome::unknown;
         if (row.outcome != outcome::exists) return row.outcome;
         group_id const owner = node_.map()->group_of(row.key);
         if (!row.commit) {
