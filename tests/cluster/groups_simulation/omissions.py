@@ -147,5 +147,7 @@ OMISSIONS: dict[str, list[Edit]] = {
     "survivor_lacks_outcomes": [skip("rebuild.ipp", "outcomes.put(")],
     "gap_ignores_undecided": [replace("rebuild.ipp", "survivor.oldest_undecided", "OMIT ? newest_time : survivor.oldest_undecided")],
     "old_snapshot_reads_survivor": [replace("replica.ipp", "time >= rebuild->gap_to", "OMIT || time >= rebuild->gap_to")],
+    "lost_record_counts_as_aborted": [skip("replica_orders.ipp", "if (auto const rebuild = find_rebuild(")],
+    "report_trusts_any_replica": [skip("node.ipp", "if (request.needs_leader)")],
     "survivor_keeps_old_shards": [skip("rebuild_repair.hpp", "restore_ownership(group, *map);")],
 }

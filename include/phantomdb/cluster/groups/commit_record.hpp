@@ -19,7 +19,8 @@ enum class commit_state : char { absent = 0, prepared = 'p', committed = 'c', ab
 struct commit_record {
     static constexpr std::size_t time_offset = 1;
     /// A reply has this time with the state `aborted` if the refusal may have replaced an expired record. It is never
-    /// stored, and earlier releases ignore it.
+    /// stored, and earlier releases ignore it. A rebuilt group replies with the end of its gap instead, because its
+    /// refusal proves only the abort of a commit that began later.
     static constexpr group_time after_expiry = newest_time;
 
     commit_state state = commit_state::absent;

@@ -18,10 +18,11 @@ class group_replica;
 struct trace_request {
     std::set<group_id> groups;  ///< A commit counts if one of these took part. Without any, the log is not read.
     group_time from = 0, to = newest_time;
+    bool needs_leader = false;  ///< Any other replica may be behind, as after a restart.
 
     template <class Archive>
     void serialize(Archive& archive, unsigned) {
-        archive & groups & from & to;
+        archive & groups & from & to & needs_leader;
     }
 };
 

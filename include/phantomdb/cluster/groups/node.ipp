@@ -110,7 +110,9 @@ void group_node::add_handlers() {
         return std::string();
     });
     serve(trace, [](group_replica& replica, body_type body, cancel_type) {
-        return pack(trace_commits(replica, unpack<trace_request>(body)));
+        auto const request = unpack<trace_request>(body);
+        if (request.needs_leader) replica.close_below(newest_time, replica.require_leader());
+        return pack(trace_commits(replica, request));
     });
     serve(raw_copy, [](group_replica& replica, body_type, cancel_type) { return save_raw_copy(replica); });
     serve(mark, [](group_replica& replica, body_type body, cancel_type) {

@@ -82,11 +82,12 @@ private:
         await("the leases to expire", [this, end = now() + options_.lease * 6 / 5] { return now() > end; });
     }
 
-    commit_trace trace(group_id group, trace_request const& request) const {
+    commit_trace trace(group_id group, trace_request request) const {
         auto const step = plan_.steps.find(group);
+        request.needs_leader = is_repaired_ || step == plan_.steps.end();
         std::optional<commit_trace> result;
         await("the log of Raft group " + std::to_string(group), [&] {
-            if (step != plan_.steps.end()) result = ask_for_trace(node_, step->second.host, group, request, cancel_);
+            if (!request.needs_leader) result = ask_for_trace(node_, step->second.host, group, request, cancel_);
             if (!result && node_.has_leader(group))
                 result = ask_for_trace(node_, node_.leader_of(group), group, request, cancel_);
             if (!result && was_removed(node_.root().shard().stored(), group)) result.emplace();
@@ -158,6 +159,7 @@ private:
                 return false;
             }
         });
+        is_repaired_ = true;
         await("the outcomes of the commits that were under way", [&] {
             return std::ranges::all_of(plan_.steps, [&](auto const& entry) {
                 return trace(entry.first, {}).oldest_undecided >= entry.second.record.gap_to;
@@ -218,6 +220,7 @@ private:
     mvcc::interrupt const& cancel_;
     std::uint64_t const epoch_;
     rebuild_plan plan_;
+    bool is_repaired_ = false;
 };
 
 }  // namespace

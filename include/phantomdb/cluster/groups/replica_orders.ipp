@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/groups/node.hpp>
 #include <phantomdb/cluster/groups/oracle.hpp>
 #include <phantomdb/cluster/groups/prepared.hpp>
+#include <phantomdb/cluster/groups/rebuild_record.hpp>
 #include <phantomdb/cluster/groups/replica.hpp>
 #include <phantomdb/cluster/groups/shard_numbers.hpp>
 #include <phantomdb/cluster/groups/snapshot_barrier.hpp>
@@ -347,8 +348,10 @@ commit_record group_replica::find_record(record_request const& request) {
     std::uint64_t const epoch = require_leader();
     if (!request.refuses) close_below(newest_time, epoch);
     auto const with_expiry = [&](commit_record record) {
-        if (record.state == commit_state::aborted && may_have_expired(shard(), request.id))
-            record.time = commit_record::after_expiry;
+        if (record.state != commit_state::aborted) return record;
+        if (auto const rebuild = find_rebuild(node_.root().shard().stored(), group_))
+            record.time = rebuild->stage == rebuild_stage::finished ? rebuild->gap_to : commit_record::after_expiry;
+        if (may_have_expired(shard(), request.id)) record.time = commit_record::after_expiry;
         return record;
     };
     for (;; node_.pause(record_poll)) {

@@ -68,8 +68,8 @@ private:
 
     /// Keeps a prepared participant from starting the recovery, until the round is over or out of time.
     void await_other_prepares(commit_id id, group_id participant, prepare_round& round);
-    /// Throws 57P03 if the participants that answer cannot tell.
-    resolution find_outcome(commit_id id, std::vector<group_id> const& participants);
+    /// Throws 57P03 if the participants that answer cannot tell. No prepare was sent before the time `earliest`.
+    resolution find_outcome(commit_id id, std::vector<group_id> const& participants, group_time earliest = 0);
     /// Throws 57P03 unless all participants have applied the outcome.
     void announce(commit_id id, std::vector<group_id> const& participants, resolution const& result,
                   std::optional<milliseconds> patience = {});

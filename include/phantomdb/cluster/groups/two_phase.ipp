@@ -57,6 +57,7 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
                                bool awaits_outcomes, std::size_t bytes) {
     PHANTOMDB_ASSERT(!participants.empty() && std::ranges::is_sorted(participants));
     milliseconds const begun = node_.around().now();
+    group_time const earliest = node_.time().now();
     commit_id id{node_.process(), 0};
     {
         std::lock_guard const hold(mutex_);
@@ -84,7 +85,8 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     std::optional<outcome> decided;
     try {
         bool const has_all_votes = failure == failures.end() && !is_late();
-        resolution const result = has_all_votes ? resolution{std::ranges::max(votes)} : find_outcome(id, participants);
+        resolution const result =
+            has_all_votes ? resolution{std::ranges::max(votes)} : find_outcome(id, participants, earliest);
         if (result.is_certain) decided.emplace(result.decided);
         losses = result.losses;
     } catch (std::exception const&) {
@@ -159,7 +161,8 @@ std::shared_ptr<two_phase_commits::delivery> two_phase_commits::deliver(commit_i
     return progress;
 }
 
-two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants) {
+two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std::vector<group_id> const& participants,
+                                                              group_time earliest) {
     std::string const request = codec::pack(record_request{id, participants, true});
     std::vector<commit_record> records(participants.size());
     storage::database_snapshot const root = node_.root().shard().stored();
@@ -196,8 +199,8 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
                 stored_number(node_.root().shard().stored(), recovered_outcome_prefix() + id.bytes()))
             return {time, true, losses};
     }
-    auto const proves_abort = [](commit_record const& record) {
-        return record.state == commit_state::aborted && record.time != commit_record::after_expiry;
+    auto const proves_abort = [&](commit_record const& record) {
+        return record.state == commit_state::aborted && record.time <= earliest;
     };
     // A committed record expires only when no participant is prepared, so those that still are can abort in any case.
     if (with(commit_state::aborted) != records.end())
