@@ -56,6 +56,7 @@
 #include <phantomdb/cluster/groups/staged_parts.ipp>
 #include <phantomdb/cluster/groups/transaction.ipp>
 #include <phantomdb/cluster/groups/transaction_commit.ipp>
+#include <phantomdb/cluster/groups/transaction_versions.ipp>
 #include <phantomdb/cluster/groups/two_phase.ipp>
 #include <phantomdb/cluster/image_exchange.ipp>
 #include <phantomdb/cluster/links.ipp>

@@ -78,7 +78,9 @@ class GroupQueries(Stage):
         self.check_what_travels()
         self.check_lookups()
         self.check_pipelines()
+        self.check_a_large_update_that_has_waited()
         self.check_a_move()
+        self.check_a_key_that_is_reused_in_another_group()
         self.check_a_silent_group()
 
     def check_results(self):
@@ -153,6 +155,23 @@ class GroupQueries(Stage):
         self.assertLess(self.count_calls(lookups, list(range(100, 300))), 20)
         batch.exchange(pipelines.message(b"Q", b"commit\0"))
 
+    def check_a_large_update_that_has_waited(self):
+        """It follows the changed rows in batches, and still tells updates, deletes, new keys and new rows apart."""
+        waiter, other, _ = self.clients
+        other("create table waited (id int primary key, n int); insert into waited select generate_series(1, 3000), 0")
+        self.eventually(self.nodes[0], "select count(distinct phantom.shard_of('waited', id)) from waited", ["3"])
+        other("begin; update waited set n = 10; update waited set id = -id, n = 20 where id % 300 = 1")
+        other("delete from waited where id % 3 = 0; insert into waited select generate_series(6, 3000, 6), 30")
+
+        def update():
+            waiter.send("update waited set n = n + 1")
+            self.eventually(self.nodes[0], "select count(*) from pg_locks where not granted", ["1"])
+            other("commit")
+            return waiter.receive()
+
+        self.assertLess(self.count_calls(update, []), 200)
+        self.assertEqual(other("select n, count(*) from waited group by 1 order by 1"), ["11|1990", "21|10", "30|500"])
+
     def check_a_move(self):
         queries = f"{GROUPED}; select id from orders where id % 9 = 0 order by id desc; select count(*), sum(amount) from {JOINED}"
         wanted = self.single(queries)
@@ -173,6 +192,27 @@ class GroupQueries(Stage):
         writer("rollback")
         self.eventually(self.nodes[2], f"select nodes[1], state from phantom.shards where shard = {shard}", [f"{target}|settled"])
         self.assertEqual(reader(f"{queries}; commit; {queries}"), wanted * 2)
+
+    def check_a_key_that_is_reused_in_another_group(self):
+        """The shard leaves and returns, so the history of its group lacks the commits in between."""
+        waiter, other, holder = self.clients
+        other("create table reused (id int primary key, name text); insert into reused values (1, 'old')")
+        its_shard = "from phantom.shards where shard = phantom.shard_of('reused', 1)"
+        home = int(other(f"select nodes[1] {its_shard}")[0])
+
+        def move_to(node):
+            other(f"select phantom.move_shard(shard, nodes[1], {node}) {its_shard}")
+            self.eventually(self.nodes[1], f"select nodes[1], state {its_shard}", [f"{node}|settled"])
+
+        self.assertEqual(holder("begin; declare c cursor for select name from reused; fetch c"), ["old"])
+        other("select pg_advisory_lock(1)")
+        waiter.send("select id from reused where (select true from pg_advisory_xact_lock_shared(1)) and name = 'old' for update")
+        self.eventually(self.leader_of(self.nodes), "select count(*) from pg_locks where not granted", ["1"])
+        move_to(home % 3 + 1)
+        self.assertEqual(other("update reused set id = 2; insert into reused values (1, 'new')"), [])
+        move_to(home)
+        other("select pg_advisory_unlock(1)")
+        self.assertEqual([waiter.receive(), holder("delete from reused where current of c; rollback")], [["2"], ["40001"]])
 
     def check_a_silent_group(self):
         asker = self.leader_of(self.nodes)

@@ -163,6 +163,7 @@ enum class group_request_kind : std::uint8_t {
     raw_copy,  ///< nothing; the result of `save_raw_copy`
 
     defer_recovery,  ///< the `commit_id` of a large commit whose other prepares are still under way; nothing
+    follow_many,     ///< a vector of `followed_row`; the same
 };
 
 struct group_request {

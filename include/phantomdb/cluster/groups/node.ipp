@@ -92,6 +92,11 @@ void group_node::add_handlers() {
     serve(group_request_kind::follow, [](group_replica& replica, body_type body, cancel_type) {
         return pack(replica.follow_row(unpack<followed_row>(body)));
     });
+    serve(follow_many, [](group_replica& replica, body_type body, cancel_type) {
+        auto rows = unpack<std::vector<followed_row>>(body);
+        for (followed_row& row : rows) row = replica.follow_row(std::move(row));
+        return pack(rows);
+    });
     serve(record, [](group_replica& replica, body_type body, cancel_type) {
         return pack(replica.find_record(unpack<record_request>(body)));
     });
@@ -396,8 +401,8 @@ std::string group_node::ask(group_id group, group_request_kind kind, std::string
 pending_call group_node::send(raft::node_id node, group_id group, group_request_kind kind, std::string body) {
     shard_request request{request_kind::group};
     request.question = codec::pack(group_request{group, time_->now(), kind, std::move(body)});
-    bool const reads =
-        kind == group_request_kind::read || kind == group_request_kind::follow || kind == group_request_kind::fragment;
+    bool const reads = kind == group_request_kind::read || kind == group_request_kind::follow ||
+                       kind == group_request_kind::follow_many || kind == group_request_kind::fragment;
     if (reads && node != self_) ++counters_.calls;
     return caller_->call({node}, 0, request, limits_.request_silence);
 }

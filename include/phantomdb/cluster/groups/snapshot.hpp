@@ -99,8 +99,8 @@ public:
     std::map<group_id, group_reads> reads() const;
     /// Returns the group in which it reads `key`, and its position there. It binds that group if need be.
     std::pair<group_id, storage::lsn_type> position_of(std::string_view key) const;
-    /// Returns whether the key's shard has been moved or replaced since the snapshot. The root replica first catches up.
-    bool has_changed_shard(std::string_view key) const;
+    /// Returns whether this node knows of a move, split or merge of the object's shards since the snapshot.
+    bool has_changed_shards(std::uint32_t object) const;
 
     // ---- group_rows ----
 

@@ -263,15 +263,18 @@ std::pair<group_id, storage::lsn_type> group_snapshot::position_of(std::string_v
     return {group, find_binding(group)->position};
 }
 
-bool group_snapshot::has_changed_shard(std::string_view key) const {
-    node_.root().catch_up();
-    auto const claim_in = [&](group_map const& map) {
-        group_shard const* const shard = map.shard_of(key);
-        return shard != nullptr ? shard_claim{shard->number, shard->generation} : shard_claim{};
+bool group_snapshot::has_changed_shards(std::uint32_t object) const {
+    auto const claims_in = [&](group_map const* map) {
+        std::vector<shard_claim> claims;
+        if (object_rule const* const rule = map != nullptr ? map->rule_of(object) : nullptr) {
+            for (group_shard const& shard : map->shards_of(rule->family))
+                claims.push_back({shard.number, shard.generation});
+        }
+        return claims;
     };
-    shard_claim const current = claim_in(*node_.map());
+    auto const current = node_.map();
     std::lock_guard const hold(mutex_);
-    return current != (map_ != nullptr ? claim_in(*map_) : shard_claim{});
+    return current != map_ && claims_in(current.get()) != claims_in(map_.get());
 }
 
 // ---- keys ----

@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 namespace phantomdb::cluster {
@@ -98,6 +99,19 @@ private:
         std::vector<mvcc::lock_request> locks;
         std::string guard;
     };
+    struct row_outcome {
+        storage::lsn_type since;
+        mvcc::row_history::outcome outcome;
+    };
+    /// A statement that has waited follows the rows of its last `lock_free_ones` in one call to each group.
+    /// While a row is locked, nobody else can delete it or change its key, so the outcome stays valid.
+    struct locked_batch {
+        std::map<group_id, std::vector<mvcc::lock_request>> keys;
+        // A key without an outcome was part of a call, and must be followed alone.
+        std::map<std::pair<group_id, std::string>, std::optional<row_outcome>> outcomes;
+        std::size_t misses = 0;
+        std::vector<mvcc::lock_request> waiting;  // The first of these was contended.
+    };
 
     // In transaction.ipp.
     group_contact contact(owner_type& owner, group_id group);
@@ -109,6 +123,11 @@ private:
     void throw_if_locks_are_lost() const;
     /// Makes the leader prove its leadership.
     std::uint64_t confirmed_epoch(group_id group) const;
+    /// Returns how many of the first requests it has locked.
+    std::size_t lock_until_contended(owner_type& owner, std::span<mvcc::lock_request const> wanted);
+    /// Locks the rest of the last batch, if the lock of `key` has held it up.
+    void resume_batch(owner_type& owner, std::string_view key);
+    void forget_rows_above(std::size_t bytes);
     void keep_rows(lock_order const& order, lock_result& result);
     void check_tables(owner_type const& owner, std::vector<std::string> const& tables,
                       std::uint64_t schema_version) const;
@@ -119,6 +138,11 @@ private:
     bool lock_table_everywhere(owner_type& owner, mvcc::lock_request const& request, mvcc::lock_wait wait);
     group_id group_for_table(owner_type const& owner, std::uint32_t table) const;
     void await_move(std::optional<std::chrono::milliseconds>& until) const;
+
+    // In transaction_versions.ipp. If a row was deleted, both make the root replica catch up afterwards.
+    followed_row follow_in(group_id group, followed_row const& row);
+    /// Follows `key` and the later rows of `batch_` that have the same table and group.
+    void follow_batch(group_snapshot const& snapshot, std::string_view key);
 
     // In staged_parts.ipp and prepared.ipp.
     group_id pin_staged_key(owner_type& owner, mvcc::own_writes const& writes, std::string_view key);
@@ -149,6 +173,7 @@ private:
     std::set<std::string, std::less<>> exclusive_tables_;  // Some may have been released.
     std::map<group_id, storage::write_batch> direct_writes_;
     std::optional<attempt> attempt_;
+    locked_batch batch_;
     bool finishes_prepared_ = false;                       // The prepared transaction has the locks of the shards.
     std::map<group_id, std::uint64_t> unconfirmed_locks_;  // These epochs have granted locks since their last proof.
     bool defers_tables_ = false, needs_all_definitions_ = false, leaves_catalog_ = false, gives_way_ = false;

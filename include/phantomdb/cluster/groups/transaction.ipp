@@ -1,4 +1,4 @@
-/// @file Takes the locks of a `distributed_transaction`, and tells it what others have changed.
+/// @file Takes the locks of a `distributed_transaction`, and prepares its reads.
 #pragma once
 
 #include <phantomdb/cluster/groups/deadlocks.hpp>
@@ -89,6 +89,7 @@ bool distributed_transaction::holds(owner_type const& owner, std::string_view ke
 void distributed_transaction::release_locks_since(owner_type& owner, std::size_t mark) noexcept {
     deferred_tables_.clear();
     if (locks(owner) <= mark) return;
+    batch_ = {};
     std::size_t const kept_in_root = counted_in_root_ + (std::max(mark, counted_) - counted_);
     while (counted_ > mark) {
         std::size_t const released = std::min(runs_.back().second, counted_ - mark);
@@ -185,13 +186,17 @@ lock_result distributed_transaction::order_locks(owner_type& owner, group_id gro
     return result;
 }
 
+void distributed_transaction::forget_rows_above(std::size_t bytes) {
+    std::lock_guard const hold(knowledge_->mutex);
+    if (knowledge_->bytes <= bytes) return;
+    knowledge_->rows.clear();
+    knowledge_->bytes = 0;
+}
+
 void distributed_transaction::keep_rows(lock_order const& order, lock_result& result) {
     constexpr std::size_t entry_bytes = 120;
+    forget_rows_above(node_.limits().pages.cache_bytes / 4);
     std::lock_guard const hold(knowledge_->mutex);
-    if (knowledge_->bytes > node_.limits().pages.cache_bytes / 4) {
-        knowledge_->rows.clear();
-        knowledge_->bytes = 0;
-    }
     for (std::size_t i = 0; i < result.granted; ++i) {
         std::string const& key = order.keys.at(i).key;
         if (i >= result.rows.size()) {
@@ -282,8 +287,10 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
         auto const number = [&](group_map const& known) {
             return known.shard_of(key) != nullptr ? known.shard_of(key)->number : 0;
         };
-        if (result.status == order_status::done && (newest == map || number(*newest) == number(*map)))
+        if (result.status == order_status::done && (newest == map || number(*newest) == number(*map))) {
+            if (result.granted == 1 && wait == mvcc::lock_wait::block) resume_batch(owner, key);
             return result.granted == 1;
+        }
         if (result.status == order_status::done && result.granted == 1 && newest->group_of(key) == group &&
             newest->shard_of(key) != nullptr) {
             lock_order claim;
@@ -296,7 +303,23 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
 void distributed_transaction::lock_free_ones(owner_type& owner, std::span<mvcc::lock_request const> wanted) {
     auto const table = std::ranges::find_if(wanted, [](auto const& request) { return is_table_lock(request.key); });
     wanted = wanted.first(static_cast<std::size_t>(table - wanted.begin()));
-    while (!wanted.empty() && !attempt_) {
+    batch_ = {};
+    if (attempt_) return;
+    // The rows of one batch should not displace each other.
+    forget_rows_above(node_.limits().pages.cache_bytes / 8);
+    auto const waiting = wanted.subspan(lock_until_contended(owner, wanted));
+    batch_.waiting.assign(waiting.begin(), waiting.end());
+}
+
+void distributed_transaction::resume_batch(owner_type& owner, std::string_view key) {
+    if (batch_.waiting.size() <= 2 || batch_.waiting.front().key != key) return;
+    std::vector<mvcc::lock_request> const waiting = std::move(batch_.waiting);
+    lock_free_ones(owner, std::span(waiting).subspan(1));
+}
+
+std::size_t distributed_transaction::lock_until_contended(owner_type& owner,
+                                                          std::span<mvcc::lock_request const> wanted) {
+    while (!wanted.empty()) {
         auto const map = node_.map();
         std::map<group_id, std::pair<lock_order, std::vector<std::size_t>>> orders;
         for (std::size_t i = 0; i < wanted.size(); ++i) {
@@ -319,13 +342,16 @@ void distributed_transaction::lock_free_ones(owner_type& owner, std::span<mvcc::
             lock_result const result = order_locks(owner, group, order);
             std::size_t const granted = result.status == order_status::done ? result.granted : 0;
             if (granted < places.size()) free = std::min(free, places[granted]);
+            order.keys.resize(granted);
+            batch_.keys[group] = std::move(order.keys);
         }
         if (node_.map() != map && orders.size() > 1) free = 0;
-        if (free == wanted.size() || orders.size() == 1) return;
+        if (free == wanted.size() || orders.size() == 1) return free;
         // Locks behind a contended one would change the order in which the transaction gets its locks.
         release_locks_since(owner, mark);
         wanted = wanted.first(free);
     }
+    return 0;
 }
 
 lock_result distributed_transaction::lock_in(owner_type& owner, group_id group, mvcc::lock_request request,
@@ -523,6 +549,7 @@ bool distributed_transaction::confirm_reads(owner_type& owner, bool will_commit)
 void distributed_transaction::end_statement() {
     if (attempt_) deferred_tables_.clear();
     attempt_.reset();
+    batch_ = {};
     defers_tables_ = needs_all_definitions_ = false;
 }
 
@@ -534,50 +561,6 @@ distributed_transaction::snapshot_type distributed_transaction::newest(owner_typ
     auto rows = std::make_shared<group_snapshot const>(node_, root);
     rows->read_newest(knowledge_, owner.snapshot());
     return root.through(std::move(rows));
-}
-
-mvcc::row_fate distributed_transaction::fate_since(owner_type const& owner, snapshot_type const& seen,
-                                                   std::string_view key) {
-    using enum mvcc::row_fate;
-    if (attempt_) return unchanged;
-    auto const now = newest(owner).get(key);
-    group_snapshot const* const snapshot = group_snapshot::of(seen);
-    // A snapshot that is bound later shows what is there now.
-    if (snapshot != nullptr && is_user_key(key) && !snapshot->is_bound()) return unchanged;
-    if (!now) return seen.get(key) ? removed : unchanged;
-    auto const [group, position] = snapshot != nullptr ? snapshot->position_of(key) : std::pair(root_group, seen.lsn());
-    if (group != node_.map()->group_of(key)) return changed;
-    if (now->lsn <= position) return unchanged;
-    // The snapshot includes a commit that was prepared before its position.
-    auto const before = seen.get(key);
-    return before && before->lsn == now->lsn ? unchanged : changed;
-}
-
-mvcc::row_history::outcome distributed_transaction::follow_row(std::string& key, snapshot_type const& seen) {
-    using outcome = mvcc::row_history::outcome;
-    group_snapshot const* const snapshot = group_snapshot::of(seen);
-    if (snapshot == nullptr || attempt_) return outcome::unknown;
-    auto [group, position] = snapshot->position_of(key);
-    auto const before = seen.get(key);
-    followed_row row{key, std::max(position, before ? before->lsn : 0)};
-    for (;;) {
-        row = codec::unpack<followed_row>(node_.ask(group, group_request_kind::follow, codec::pack(row)));
-        // A group erases the rows that have left it, and its history takes that for their deletion.
-        bool const is_row = row.key.size() > schema::id_bytes;  // A table's prefix stands for its truncation.
-        if (row.outcome == outcome::deleted && is_row && snapshot->has_changed_shard(row.key)) return outcome::unknown;
-        if (row.outcome != outcome::exists) return row.outcome;
-        group_id const owner = node_.map()->group_of(row.key);
-        if (!row.commit) {
-            if (owner != group) return outcome::unknown;  // Its shard has moved.
-            break;
-        }
-        // The new group has all notices of that commit, and only it knows whether the commit has then deleted the row.
-        row = owner == group ? followed_row{row.key, row.position}
-                             : followed_row{.key = row.key_before_commit, .commit = row.commit};
-        group = owner;
-    }
-    key = std::move(row.key);
-    return row.outcome;
 }
 
 void distributed_transaction::make_serializable(snapshot_type const& snapshot, bool keeps_commits) {

@@ -35,12 +35,13 @@ std::optional<std::string> cursor_origin::after_commits(exec::sql_transaction& t
         return transaction.history().follow(row, snapshot_, transaction.snapshot_lsn());
     };
     std::string table = storage::object_prefix(storage::object_of(key));
-    if (follow(table) == outcome::deleted) {
+    outcome const of_table = follow(table);
+    if (of_table == outcome::deleted) {
         throw error(errc::serialization_failure, "could not serialize access due to concurrent update")
             .with_detail("The table was truncated or rewritten after the cursor was opened.")
             .with_hint("Declare the cursor FOR UPDATE, or run the transaction again.");
     }
-    outcome const found = follow(key);
+    outcome const found = of_table == outcome::exists ? follow(key) : outcome::unknown;
     if (found == outcome::exists) return key;
     if (found == outcome::deleted) return std::nullopt;
     exec::sql_view const view = transaction.view();
@@ -50,7 +51,8 @@ std::optional<std::string> cursor_origin::after_commits(exec::sql_transaction& t
         if (is_unchanged) return key;
     }
     throw error(errc::serialization_failure, "could not serialize access due to concurrent update")
-        .with_detail("The row under the cursor was changed too long ago to be followed.")
+        .with_detail(groups_ ? "The row under the cursor was changed too long ago, or its table's shards have changed."
+                             : "The row under the cursor was changed too long ago to be followed.")
         .with_hint("Declare the cursor FOR UPDATE, or run the transaction again.");
 }
 
