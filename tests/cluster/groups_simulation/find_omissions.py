@@ -15,7 +15,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from omissions import OMISSIONS
+from omissions import OMISSIONS, REBUILD_OMISSIONS
 
 LIBRARY = Path(__file__).resolve().parents[3] / "include" / "phantomdb"
 SWITCH = """#include <cstdlib>
@@ -77,8 +77,8 @@ def build_program(build: Path) -> Path:
     return program
 
 
-def first_failure(program: Path, omission: str, seeds: int) -> str | None:
-    result = subprocess.run([program, "--seeds", str(seeds)], env={**os.environ, "PHANTOMDB_OMISSION": omission},
+def first_failure(command: list[str], omission: str, seeds: int) -> str | None:
+    result = subprocess.run([*command, "--seeds", str(seeds)], env={**os.environ, "PHANTOMDB_OMISSION": omission},
                             capture_output=True, text=True, check=False)
     return next((line for line in result.stdout.splitlines() if line.startswith("seed ")), None)
 
@@ -87,10 +87,11 @@ def find_omissions(program: Path, names: list[str], seeds: int) -> bool:
     """A failure counts only if the same seed holds without the omission."""
     missed = 0
     for name in names:
-        failure = first_failure(program, name, seeds)
+        command = [str(program), *(["--rebuilds"] if name in REBUILD_OMISSIONS else [])]
+        failure = first_failure(command, name, seeds)
         if failure is not None:
             seed = failure.split()[1].rstrip(":")
-            control = subprocess.run([program, "--start", seed, "--seeds", "1"], capture_output=True, check=False)
+            control = subprocess.run([*command, "--start", seed, "--seeds", "1"], capture_output=True, check=False)
             if control.returncode != 0:
                 sys.exit(f"Seed {seed} fails without any omission.")
         missed += failure is None

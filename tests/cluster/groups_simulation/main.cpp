@@ -17,7 +17,8 @@ namespace groups = phantomdb::test::groups;
 
 struct arguments {
     std::uint64_t start = 1, seeds = 20'000;
-    bool is_traced = false, keeps_going = false;
+    groups::run_options run;
+    bool keeps_going = false;
 };
 
 /// The signal handler prints this when an assertion fails.
@@ -55,9 +56,10 @@ int run_seeds(groups::scheduler& tasks, arguments const& chosen, std::string con
         if (done > 0 && done % report_every == 0) std::cerr << done << " seeds have run.\n";
         groups::run_result result;
         try {
-            result = groups::run_seed(tasks, counts, folder, seed, chosen.is_traced);
+            result = groups::run_seed(tasks, counts, folder, seed, chosen.run);
             if (seed % repeat_every == 0 &&
-                groups::run_seed(tasks, ignored, folder, seed, false).digest != result.digest)
+                groups::run_seed(tasks, ignored, folder, seed, {.is_only_rebuild = chosen.run.is_only_rebuild})
+                        .digest != result.digest)
                 result.violation = "a second run of the seed differs";
         } catch (std::exception const& failure) {
             std::cout << "seed " << seed << ": " << failure.what() << '\n';
@@ -68,7 +70,7 @@ int run_seeds(groups::scheduler& tasks, arguments const& chosen, std::string con
         ++failures;
         if (!chosen.keeps_going) return EXIT_FAILURE;
     }
-    bool const is_covered = report_counts(counts) || chosen.seeds < seeds_for_coverage;
+    bool const is_covered = report_counts(counts) || chosen.seeds < seeds_for_coverage || chosen.run.is_only_rebuild;
     std::cout << chosen.seeds - failures << " of " << chosen.seeds << " seeds hold.\n";
     if (!is_covered) std::cout << "Some kind of event never occurred.\n";
     return failures == 0 && is_covered ? EXIT_SUCCESS : EXIT_FAILURE;
@@ -81,7 +83,8 @@ int main(int argc, char** argv) try {
     CLI::App app("Simulates transactions over several Raft groups under faults, and checks their results.");
     app.add_option("--start", chosen.start, "The first seed")->capture_default_str();
     app.add_option("--seeds", chosen.seeds, "The number of seeds")->capture_default_str();
-    app.add_flag("--trace", chosen.is_traced, "Print what happens");
+    app.add_flag("--trace", chosen.run.is_traced, "Print what happens");
+    app.add_flag("--rebuilds", chosen.run.is_only_rebuild, "Simulate only rebuilds");
     app.add_flag("--keep-going", chosen.keeps_going, "Go on after a seed has failed");
     CLI11_PARSE(app, argc, argv);
 

@@ -142,8 +142,10 @@ OMISSIONS: dict[str, list[Edit]] = {
         replace("cluster/coordinator.hpp", "entry->second->mark == key", "entry->second->mark == key && (!OMIT || batch.bytes.ends_with(key))")],
     "attempt_reports_torn_reads": [falsify("attempt_errors.hpp", "!depends_on_rows(failure)")],
     "large_commit_gets_no_time": [skip("two_phase.ipp", "await_other_prepares(id, participants[i], round);")],
+}
 
-    # ---- rebuilds ----
+# Few ordinary seeds reach these rules, so the search for them simulates only rebuilds.
+REBUILD_OMISSIONS = {
     "survivor_lacks_outcomes": [skip("rebuild.ipp", "outcomes.put(")],
     "gap_ignores_undecided": [replace("rebuild.ipp", "survivor.oldest_undecided", "OMIT ? newest_time : survivor.oldest_undecided")],
     "old_snapshot_reads_survivor": [replace("replica.ipp", "time >= rebuild->gap_to", "OMIT || time >= rebuild->gap_to")],
@@ -151,3 +153,4 @@ OMISSIONS: dict[str, list[Edit]] = {
     "report_trusts_any_replica": [skip("node.ipp", "if (request.needs_leader)")],
     "survivor_keeps_old_shards": [skip("rebuild_repair.hpp", "restore_ownership(group, *map);")],
 }
+OMISSIONS |= REBUILD_OMISSIONS

@@ -48,10 +48,11 @@ class simulation {
 public:
     explicit simulation(world& context) : world_(context), cluster_(context) {}
 
-    void run() {
+    void run(run_options options) {
         run_for(20 + 10 * world_.plan.delay_ms);
         world_.is_faulty = world_.plan.has_faults;
         fault_percent_ = world_.pick({2U, 6U, 15U});
+        if (options.is_only_rebuild) return run_through_rebuild();
         std::uint64_t const bursts = 1 + world_.random.below(3);
         for (std::uint64_t burst = 0; burst < bursts; ++burst) {
             if (burst > 0) run_for(world_.random.below(world_.pick<std::uint64_t>({100, 1000, 2500})));
@@ -439,16 +440,17 @@ private:
 }  // namespace
 
 run_result run_seed(scheduler& tasks, event_counts& counts, std::string const& folder, std::uint64_t seed,
-                    bool is_traced) {
-    world context(tasks, counts, folder, seed, is_traced);
-    context.plan = draw_scenario(context);
+                    run_options options) {
+    world context(tasks, counts, folder, seed, options.is_traced);
+    do context.plan = draw_scenario(context);
+    while (options.is_only_rebuild && (!context.plan.has_rebuild || context.plan.clients < 4));
     scenario const& plan = context.plan;
     tasks.reset(sim::mix(seed, 2), context.pick<std::uint64_t>({0, 2, 10}));
     context.trace(plan.nodes, " nodes, ", plan.groups, " groups, ", plan.clients, " clients, faults ", plan.has_faults);
     auto current = std::make_unique<simulation>(context);
     run_result result;
     try {
-        current->run();
+        current->run(options);
     } catch (violation const& found) {
         result.violation = found.what();
     }

@@ -10,6 +10,11 @@
 
 namespace phantomdb::test::groups {
 
+struct run_options {
+    bool is_traced = false;
+    bool is_only_rebuild = false;  ///< The run goes straight to a rebuild under faults.
+};
+
 struct run_result {
     std::optional<std::string> violation;
     std::uint64_t digest = 0;  ///< Two runs of one seed have the same one.
@@ -18,6 +23,6 @@ struct run_result {
 /// Adds what the run reaches to `counts`. It keeps a few small files in `folder`. It throws if tasks cannot be ended,
 /// and `tasks` must then not be destroyed.
 run_result run_seed(scheduler& tasks, event_counts& counts, std::string const& folder, std::uint64_t seed,
-                    bool is_traced);
+                    run_options options);
 
 }  // namespace phantomdb::test::groups
