@@ -27,9 +27,11 @@
 # replication.host_faults     a broken link is relayed, and a wrong clock does not move the cluster's time.
 # replication.group_order     SERIALIZABLE snapshots and sequences agree with real time; moves and splits let writers end.
 # replication.group_rebuilds  the check before a node stops; groups are rebuilt from one replica, and the others fenced.
+# replication.older_copies    a node on an older copy of its directory stops, and so does one whose commits the leader lacks.
 add_server_suites(default point_in_time group_queries group_placement rebalancing growing group_features group_feeds group_sagas
                   group_readers group_transactions group_hosts lost_groups feeds subscriptions nodes any_node regions shards legacy_shards
-                  remote_rows pipelines spread reservations amounts logical commit_outcomes host_faults group_order group_rebuilds)
+                  remote_rows pipelines spread reservations amounts logical commit_outcomes host_faults group_order group_rebuilds
+                  older_copies)
 
 # replication.group_kills       large and prepared transactions in three Raft groups through kills and moves.
 # replication.rolling_upgrade   a cluster of release b736400 is upgraded node by node.

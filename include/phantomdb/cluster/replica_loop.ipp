@@ -11,6 +11,8 @@
 
 #include <phantomdb/cluster/replica_state.hpp>
 
+#include <phantomdb/cluster/log_conflicts.hpp>
+
 #include <algorithm>
 
 namespace phantomdb::cluster {
@@ -163,6 +165,7 @@ void replica::state::take_inbox() {
         inbox_.pop_front();
         auto const image = m.image;
         node_id const from = m.from;
+        if (m.term >= member_->core().term()) require_no_conflict(member_->core().log(), m);
         member_->step(std::move(m));
         // Not every image that comes is still of use.
         if (image == nullptr) continue;
