@@ -65,6 +65,9 @@ class GroupRebuilds(FaultyCluster):
         stranded = self.enterContext(Client(self.nodes[leader], options="-c phantomdb.on_follower=serve"))
         stranded(f"update t set n = 1 where id = {key}")
         self.await_health()
+        stored = {number: self.retry(1, f"select id {KEYS} where {number} = any(g.nodes) order by id") for number in (leader, second)}
+        partial = min(stored, key=lambda number: len(stored[number]))
+        self.assertIn(len(stored[partial]), range(1, 400))
         cut_off = {number: self.nodes.pop(number) for number in sorted((leader, second))}
         self.cut(list(cut_off), list(self.nodes))
 
@@ -78,6 +81,8 @@ class GroupRebuilds(FaultyCluster):
 
         self.assertIn(stranded(f"update t set n = 1000 where id = {key}"), (["57P03"], ["08007"], ["40001"]))
         self.assertEqual(stranded(f"select n from t where id = {key}"), ["57P03"])
+        export = "set phantomdb.read_consistency = salvage_partial; copy t (id) to stdout"
+        self.assertEqual(self.sql(cut_off[partial], export), stored[partial])
         self.cut()
         self.await_health()
         self.nodes.pop(survivor).kill()

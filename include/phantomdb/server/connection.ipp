@@ -286,7 +286,8 @@ bool connection::wants_leader(startup_message const& message) const {
     for (auto const& [name, text] : read_command_line_options(message.parameter("options"))) look(name, text);
     for (auto const& [name, text] : message.parameters) look(name, text);
     if (!mode.empty()) return mode == "forward";
-    return reads != "local" && reads != "salvage" && sql::forwards_sessions(context_.store);
+    return reads != "local" && reads != "salvage" && reads != "salvage_partial" &&
+           sql::forwards_sessions(context_.store);
 }
 
 bool connection::forward(startup_message const& message) {

@@ -80,6 +80,8 @@ public:
     /// Does the same if one group owns all keys of `objects`, and this node's replica of it agrees with the root
     /// snapshot. The caller may then read only these objects, and tables that are marked as placed everywhere.
     bool read_own_replica_of(std::set<std::uint32_t> const& objects) const;
+    /// After `read_own_replicas`, this makes the groups without a replica on this node look empty.
+    void skip_other_groups() const { skips_other_groups_ = true; }
     /// Makes a snapshot of one group read this node's replica as it is, if there is one.
     void prefer_own_replica() const { prefers_own_replica_ = true; }
 
@@ -202,6 +204,7 @@ private:
     // These are set before the first read.
     mutable read_mode mode_ = read_mode::at_time;
     mutable bool prefers_root_ = false, prefers_own_replica_ = false, keeps_plans_here_ = false, needs_barrier_ = false;
+    mutable bool skips_other_groups_ = false;
     mutable std::uint32_t table_ = 0;
     mutable std::map<group_id, std::uint64_t> trusted_;
     mutable std::uint64_t otherwise_trusted_ = 0;

@@ -34,6 +34,14 @@ std::optional<opened_moment> open_as_it_is(group_node& node, group_replica const
     return without_prepared(std::move(moment));
 }
 
+read_result result_without_rows(read_request const& request) {
+    read_result result;
+    result.rows.resize(request.keys.size());
+    result.page = {{}, true};
+    result.first_pages.resize(request.first_ranges.size(), result.page);
+    return result;
+}
+
 }  // namespace
 
 void group_snapshot::read_own_replicas() const {
@@ -86,7 +94,7 @@ bool group_snapshot::read_own_replica_of(std::set<std::uint32_t> const& objects)
 std::vector<read_result> group_snapshot::read_all(request_list& requests) const {
     // The requests to other nodes leave first, so that all groups work at once.
     std::vector<std::optional<pending_call>> calls(requests.size());
-    for (std::size_t i = 0; requests.size() > 1 && i < requests.size(); ++i) {
+    for (std::size_t i = 0; requests.size() > 1 && !skips_other_groups_ && i < requests.size(); ++i) {
         auto& [group, request] = requests[i];
         shared_binding const known = find_binding(group);
         raft::node_id const leader = node_.leader_of(group);
@@ -115,6 +123,7 @@ std::vector<read_result> group_snapshot::read_all(request_list& requests) const 
 }
 
 read_result group_snapshot::read_in(group_id group, read_request& request) const {
+    if (skips_other_groups_ && find_binding(group) == nullptr) return result_without_rows(request);
     for (;;) {
         shared_binding const known = bind_locally(group, request);
         std::optional<read_result> result;

@@ -62,7 +62,7 @@ bool read_own_replica(session_core& session, compiled_query const& query) {
 }
 
 bool reads_own_replicas(session_context const& session) {
-    return session.settings.active().reads_locally && session.settings.show("phantomdb.read_consistency") == "salvage";
+    return session.settings.active().reads_locally && session.settings.show("phantomdb.read_consistency") != "local";
 }
 
 }  // namespace
@@ -79,7 +79,9 @@ bool reads_feeds(compiled_query const& query) {
 
 void allow_stale_rows(session_context const& session, exec::sql_view const& view) {
     cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(view.base());
-    reads_own_replicas(session) ? snapshot.read_own_replicas() : snapshot.prefer_root_snapshot();
+    if (!reads_own_replicas(session)) return snapshot.prefer_root_snapshot();
+    snapshot.read_own_replicas();
+    if (session.settings.show("phantomdb.read_consistency") == "salvage_partial") snapshot.skip_other_groups();
 }
 
 void see_stale_catalog(session_core& session) {

@@ -102,7 +102,7 @@ private:
             gap.group, cluster::number_of(gap.step.host), group_time_text(gap.step.record.gap_from),
             gap.incomplete.size()));
         for (auto const& [commit, keys] : gap.incomplete) {
-            lines_.push_back(fmt::format("  The commit at {} {} its part in group {}. Elsewhere it wrote {}.",
+            lines_.push_back(fmt::format("  A commit at {} or later {} its part in group {}. Elsewhere it wrote {}.",
                                          group_time_text(commit.first),
                                          commit.first >= gap.certain_from ? "lacks" : "may lack", gap.group,
                                          fmt::join(labels.describe(keys), ", ")));
