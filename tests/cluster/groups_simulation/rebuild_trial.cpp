@@ -137,6 +137,24 @@ void rebuild_trial::judge(history const& told, replayed_logs const& logs) const 
     }
 }
 
+void rebuild_trial::probe_late_requests(node_process& process) const {
+    for (auto const& [group, gap] : gaps_) {
+        for (auto const& [commit, keys] : gap.incomplete) {
+            cluster::record_request const request{commit.second, {group}, true};
+            auto const record = codec::unpack<cluster::commit_record>(
+                process.node().ask(group, cluster::group_request_kind::record, codec::pack(request)));
+            if (record.state == cluster::commit_state::aborted && record.time <= commit.first)
+                throw violation("a rebuilt group proves the abort of a commit that other groups have applied");
+        }
+    }
+    cluster::trace_request const for_report{{}, 0, cluster::newest_time, true};
+    for (auto const& [node, other] : cluster_.processes()) {
+        if (other != cluster_.leader_of(cluster::root_group) &&
+            cluster::ask_for_trace(process.node(), node, cluster::root_group, for_report, mvcc::interrupt()))
+            throw violation("a follower supplies a log for the report of a rebuild");
+    }
+}
+
 void rebuild_trial::judge_reports(replayed_logs const& logs) const {
     std::set<std::pair<cluster::commit_id, group_id>> listed;
     for (auto const& [group, gap] : gaps_) {

@@ -25,6 +25,8 @@ public:
 
     /// Throws `violation` unless the reports name all that was lost, and no refused transaction has taken effect.
     void judge(history const& told, replayed_logs const& logs) const;
+    /// Sends the requests of a node that has missed the rebuild or an election. Few runs delay a real one for so long.
+    void probe_late_requests(node_process& process) const;
 
 private:
     class host;

@@ -180,6 +180,7 @@ private:
         constexpr std::uint64_t faults_ms = 20'000, limit_ms = 120'000;
         world_.is_faulty = true;
         start_burst(6);
+        run_for(world_.random.below(50 * world_.plan.delay_ms));  // The survivor may then have prepared commits.
         do rebuilds_.plan_loss();
         while (world_.random.chance(1, 4));
         for (std::uint64_t const start = world_.clock.now(); !rebuilds_.is_finished(); run_for(100)) {
@@ -192,6 +193,8 @@ private:
         await_burst();
         settle(false);
         rebuilds_.judge(history_, replay(world_, cluster_.groups()));
+        node_process& asker = *cluster_.any_running_process();
+        run_task(asker, [&] { rebuilds_.probe_late_requests(asker); });
         commit_again();
     }
 
