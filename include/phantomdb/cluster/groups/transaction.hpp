@@ -125,7 +125,7 @@ private:
     std::uint64_t confirmed_epoch(group_id group) const;
     /// Returns how many of the first requests it has locked.
     std::size_t lock_until_contended(owner_type& owner, std::span<mvcc::lock_request const> wanted);
-    /// Locks the rest of the last batch, if the lock of `key` has held it up.
+    /// Locks the last batch from `key` on, if an earlier lock has held it up.
     void resume_batch(owner_type& owner, std::string_view key);
     void forget_rows_above(std::size_t bytes);
     void keep_rows(lock_order const& order, lock_result& result);

@@ -269,6 +269,7 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
         };
         return std::ranges::all_of(node_.map()->ready_groups(), is_granted) && confirm_reads(owner, false);
     }
+    if (wait == mvcc::lock_wait::block && !batch_.waiting.empty() && !holds(owner, key, mode)) resume_batch(owner, key);
     for (std::optional<std::chrono::milliseconds> until;; await_move(until)) {
         auto const map = node_.map();
         group_id const group = map->group_of(key);
@@ -287,10 +288,8 @@ bool distributed_transaction::lock(owner_type& owner, std::string_view key, mvcc
         auto const number = [&](group_map const& known) {
             return known.shard_of(key) != nullptr ? known.shard_of(key)->number : 0;
         };
-        if (result.status == order_status::done && (newest == map || number(*newest) == number(*map))) {
-            if (result.granted == 1 && wait == mvcc::lock_wait::block) resume_batch(owner, key);
+        if (result.status == order_status::done && (newest == map || number(*newest) == number(*map)))
             return result.granted == 1;
-        }
         if (result.status == order_status::done && result.granted == 1 && newest->group_of(key) == group &&
             newest->shard_of(key) != nullptr) {
             lock_order claim;
@@ -312,9 +311,11 @@ void distributed_transaction::lock_free_ones(owner_type& owner, std::span<mvcc::
 }
 
 void distributed_transaction::resume_batch(owner_type& owner, std::string_view key) {
-    if (batch_.waiting.size() <= 2 || batch_.waiting.front().key != key) return;
-    std::vector<mvcc::lock_request> const waiting = std::move(batch_.waiting);
-    lock_free_ones(owner, std::span(waiting).subspan(1));
+    auto const next = std::ranges::find(batch_.waiting, key, &mvcc::lock_request::key);
+    // The contended row comes first, together with the new key that it may have by now.
+    if (next == batch_.waiting.begin() || batch_.waiting.end() - next < 2) return;
+    std::vector<mvcc::lock_request> const rest(next, batch_.waiting.end());
+    lock_free_ones(owner, rest);
 }
 
 std::size_t distributed_transaction::lock_until_contended(owner_type& owner,
