@@ -82,10 +82,25 @@ void rebuild_trial::plan_loss() {
     if (!victims_.insert(group).second) return;
     auto const& members = cluster_.groups().at(group).members();
     auto const survivor = std::next(members.begin(), static_cast<std::ptrdiff_t>(world_.random.below(members.size())));
+    constexpr std::uint64_t patience_ms = 200;
+    isolate_survivor(group, survivor->first, world_.random.chance(1, 3) ? patience_ms : 0);
+}
+
+void rebuild_trial::isolate_survivor(group_id group, node_id node, std::uint64_t patience_ms) {
+    auto const survivor = cluster_.groups().at(group).members().find(node);
+    if (patience_ms > 0 && survivor->second != nullptr) {
+        auto const replica = cluster_.processes().at(node)->node().replica(group);
+        auto const trace = replica != nullptr && replica->has_history() ? cluster::trace_commits(*replica, {})
+                                                                        : cluster::commit_trace();
+        if (trace.oldest_undecided >= trace.last_entry) {
+            world_.clock.after(nullptr, 1, [=, this] { isolate_survivor(group, node, patience_ms - 1); });
+            return;
+        }
+    }
     bool const is_lagging = world_.random.chance(3, 4);
     std::uint64_t const delay_ms = world_.random.below(world_.pick<std::uint64_t>({20, 150, 1000}));
     if (is_lagging && survivor->second != nullptr) survivor->second->stall(delay_ms + 1);
-    world_.clock.after(nullptr, delay_ms, [this, group, is_lagging, node = survivor->first] {
+    world_.clock.after(nullptr, delay_ms, [this, group, is_lagging, node] {
         logs_at_loss_[group] = replay(world_, cluster_.groups());
         last_loss_ = world_.next_moment();
         cluster_.lose_majority(group, node, is_lagging);

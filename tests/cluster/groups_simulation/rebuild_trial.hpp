@@ -31,6 +31,8 @@ public:
 private:
     class host;
 
+    /// It first waits up to `patience_ms` until the survivor has an undecided commit that is older than its last entry.
+    void isolate_survivor(group_id group, node_id node, std::uint64_t patience_ms);
     void judge_reports(replayed_logs const& logs) const;
     void judge_accounts() const;
 
