@@ -81,8 +81,11 @@ class GroupRebuilds(FaultyCluster):
 
         self.assertIn(stranded(f"update t set n = 1000 where id = {key}"), (["57P03"], ["08007"], ["40001"]))
         self.assertEqual(stranded(f"select n from t where id = {key}"), ["57P03"])
-        export = "set phantomdb.read_consistency = salvage_partial; copy t (id) to stdout"
-        self.assertEqual(self.sql(cut_off[partial], export), stored[partial])
+        salvage = "set phantomdb.read_consistency = salvage_partial"
+        export = psql(cut_off[partial], f"{salvage}; copy t (id) to stdout")
+        self.assertEqual(export.stdout.splitlines(), stored[partial])
+        self.assertRegex(export.stderr, "lacks the rows of these Raft groups: [2-9]")
+        self.refused(self.nodes[survivor], f"begin isolation level repeatable read; {salvage}; select 1; delete from t", "0A000")
         self.cut()
         self.await_health()
         self.nodes.pop(survivor).kill()

@@ -253,6 +253,8 @@ void group_snapshot::retry_after_moves(Read const& read) const {
 }
 
 std::pair<group_id, storage::lsn_type> group_snapshot::position_of(std::string_view key) const {
+    if (skips_other_groups_)
+        throw error(errc::read_only_sql_transaction, "cannot change or lock rows after a read with salvage_partial");
     if (reads_root_directly(key)) return {root_group, root_.lsn()};
     auto const map =
         map_for(storage::object_of(key), [&](group_map const& known) { return std::set{known.group_of(key)}; });

@@ -248,7 +248,8 @@ double deviation_of(compiled_query const& query, parameter_values parameters) {
 
 std::optional<exec::sql_view> committed_rows(session_context const& session, schema::object_id table) {
     if (session.context().defined.objects.contains({schema::record_kind::table, table})) return std::nullopt;
-    bool const may_be_stale = allows_stale_groups(session);  // A sample must then need no leader either.
+    bool const may_be_stale = allows_stale_groups(session);                // A sample must then need no leader either.
+    if (may_be_stale && skips_other_groups(session)) return std::nullopt;  // All sessions share the samples.
     if (session.transaction() && !may_be_stale)
         return exec::sql_view(session.transaction()->view().base(), {}, nullptr);
     std::optional<exec::sql_view> rows;

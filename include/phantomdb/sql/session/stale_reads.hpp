@@ -17,6 +17,10 @@ inline bool allows_stale_groups(session_context const& session) {
            (session.settings.active().reads_locally || session.settings.active().max_staleness_ms > 0);
 }
 
+inline bool skips_other_groups(session_context const& session) {
+    return session.settings.show("phantomdb.read_consistency") == "salvage_partial";
+}
+
 /// Returns whether the query reads change feeds or the time of its snapshot.
 bool reads_feeds(compiled_query const& query);
 

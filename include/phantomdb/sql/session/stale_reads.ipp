@@ -65,6 +65,18 @@ bool reads_own_replicas(session_context const& session) {
     return session.settings.active().reads_locally && session.settings.show("phantomdb.read_consistency") != "local";
 }
 
+void skip_other_groups(session_core& session, cluster::group_snapshot const& snapshot) {
+    snapshot.skip_other_groups();
+    std::string skipped;
+    for (cluster::group_id const group : snapshot.map()->ready_groups()) {
+        auto const replica = snapshot.node().replica(group);
+        if (replica == nullptr || replica->history().is_retired())
+            skipped += (skipped.empty() ? "" : ", ") + std::to_string(group);
+    }
+    if (!skipped.empty())
+        session.note(severity::warning, errc::warning, "the result lacks the rows of these Raft groups: " + skipped);
+}
+
 }  // namespace
 
 bool reads_feeds(compiled_query const& query) {
@@ -79,9 +91,7 @@ bool reads_feeds(compiled_query const& query) {
 
 void allow_stale_rows(session_context const& session, exec::sql_view const& view) {
     cluster::group_snapshot const& snapshot = *cluster::group_snapshot::of(view.base());
-    if (!reads_own_replicas(session)) return snapshot.prefer_root_snapshot();
-    snapshot.read_own_replicas();
-    if (session.settings.show("phantomdb.read_consistency") == "salvage_partial") snapshot.skip_other_groups();
+    reads_own_replicas(session) ? snapshot.read_own_replicas() : snapshot.prefer_root_snapshot();
 }
 
 void see_stale_catalog(session_core& session) {
@@ -100,7 +110,13 @@ bool take_stale_snapshot(session_core& session, compiled_query const& query) {
     cluster::group_snapshot const* const earlier = cluster::group_snapshot::of(transaction.snapshot());
     if (earlier == nullptr) return false;
     cluster::group_node& node = earlier->node();
-    bool const salvages = reads_own_replicas(session);
+    bool const salvages = reads_own_replicas(session), is_partial = skips_other_groups(session);
+    if (is_partial && (keeps_snapshot || !query.bound.calls.empty())) {
+        // Later statements would share the snapshot, and could write on the basis of it.
+        throw error(
+            errc::feature_not_supported,
+            "salvage_partial is supported only under READ COMMITTED, for queries without user-defined routines");
+    }
     if (!salvages && (keeps_snapshot || !query.bound.calls.empty()) && node.has_leader(cluster::root_group)) {
         // Routines, and later statements of the transaction, may need other groups.
         session.see_group(true);
@@ -111,6 +127,7 @@ bool take_stale_snapshot(session_core& session, compiled_query const& query) {
     session.await_group();
     keeps_snapshot ? session.take_first_snapshot() : session.start_statement();
     allow_stale_rows(session, transaction.untracked_view());
+    if (is_partial) skip_other_groups(session, *cluster::group_snapshot::of(transaction.snapshot()));
     return true;
 }
 
