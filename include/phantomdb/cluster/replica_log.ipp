@@ -29,17 +29,7 @@ public:
     storage::lsn_type last() const override { return group_->applied(); }
     /// Gives the applied entries from `from` on, or from the oldest one that is kept. Those that are no commits are empty.
     void read(storage::lsn_type from, storage::log_reader const& reader) override {
-        constexpr std::uint64_t bytes_at_once = std::uint64_t{1} << 20;
-        for (storage::lsn_type const applied = group_->applied(); from <= applied;) {
-            std::unique_lock hold(group_->mutex_);
-            raft::log_index const end = std::min(applied, group_->log_->last_index()) + 1;
-            from = std::max(from, group_->log_->first_index());
-            if (from >= end) return;
-            std::vector<raft::entry> const entries = group_->log_->entries(from, end, bytes_at_once);
-            hold.unlock();
-            for (raft::entry const& entry : entries)
-                reader(from++, entry.kind == raft::entry_kind::command ? entry.data.view() : std::string_view());
-        }
+        group_->read_log(from, group_->applied(), reader);
     }
     void truncate(storage::lsn_type below) override { group_->truncate(below); }
     storage::log_statistics statistics() const override { return group_->statistics(); }
@@ -123,6 +113,20 @@ void replica::state::wait(storage::lsn_type lsn, std::uint64_t epoch) {
 void replica::state::repeat(storage::lsn_type from, storage::lsn_type to, storage::log_reader const& reader) {
     log_->repeat(from, to, reader);
     applied_ = std::max<raft::log_index>(applied_, to);
+}
+
+void replica::state::read_log(storage::lsn_type from, storage::lsn_type last, storage::log_reader const& reader) const {
+    constexpr std::uint64_t bytes_at_once = std::uint64_t{1} << 20;
+    while (from <= last) {
+        std::unique_lock hold(mutex_);
+        raft::log_index const end = std::min(last, log_->last_index()) + 1;
+        from = std::max(from, log_->first_index());
+        if (from >= end) return;
+        std::vector<raft::entry> const entries = log_->entries(from, end, bytes_at_once);
+        hold.unlock();
+        for (raft::entry const& entry : entries)
+            reader(from++, entry.kind == raft::entry_kind::command ? entry.data.view() : std::string_view());
+    }
 }
 
 void replica::state::truncate(storage::lsn_type below) {

@@ -45,6 +45,8 @@ struct replica::state : std::enable_shared_from_this<replica::state> {
     storage::lsn_type append(std::string_view payload, std::uint64_t epoch);
     void wait(storage::lsn_type lsn, std::uint64_t epoch);
     void repeat(storage::lsn_type from, storage::lsn_type to, storage::log_reader const& reader);
+    /// Reads the kept entries up to `last`, whether or not they are committed. The caller must not hold the lock.
+    void read_log(storage::lsn_type from, storage::lsn_type last, storage::log_reader const& reader) const;
     void truncate(storage::lsn_type below);
     storage::log_statistics statistics() const;
     std::uint64_t epoch() const { return running_.load(std::memory_order_acquire) ? member_->epoch() : 0; }

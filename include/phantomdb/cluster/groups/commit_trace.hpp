@@ -50,7 +50,8 @@ struct commit_trace {
     }
 };
 
-/// Reads all applied entries that the replica keeps. The replica need not have a leader.
+/// Reads the applied entries that the replica keeps. Without `needs_leader`, the replica is a survivor, and its other
+/// entries count too, because the rebuild will commit its whole log.
 commit_trace trace_commits(group_replica const& replica, trace_request const& request);
 
 /// Writes all keys of the replica to a new file in its node's data directory, and returns the file's name.

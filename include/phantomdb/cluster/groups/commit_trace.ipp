@@ -58,11 +58,13 @@ commit_trace trace_commits(group_replica const& replica, trace_request const& re
     if (request.groups.empty()) return trace;
 
     storage::lsn_type next = first_commit;
-    replica.shard().log().read(first_commit, [&](storage::lsn_type lsn, std::string_view bytes) {
+    storage::log_reader const reader = [&](storage::lsn_type lsn, std::string_view bytes) {
         if (lsn == first_commit) trace.complete_from = 0;
         if (lsn != std::exchange(next, lsn + 1)) trace.complete_from = trace.last_entry + 1;  // The log was compacted.
         trace_entry(storage::write_batch::from_bytes(std::string(bytes)), request, trace);
-    });
+    };
+    if (request.needs_leader || replica.group() == root_group) replica.shard().log().read(first_commit, reader);
+    else replica.read_whole_log(first_commit, reader);
     return trace;
 }
 

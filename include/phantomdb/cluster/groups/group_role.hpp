@@ -39,6 +39,8 @@ public:
     void follow_rebuild(std::optional<rebuild_record> const& rebuild, clock::time_point current_at);
     /// Fills in what Raft knows. The replica must have started.
     void describe(replica_report& report) const;
+    /// Implements `replica_parts::read_whole_log`.
+    void read_whole_log(storage::lsn_type from, storage::log_reader const& reader) const;
     /// Returns the node of a Raft ID, or nobody if it is unknown or fenced.
     node_id node_of(node_id member) const;
 

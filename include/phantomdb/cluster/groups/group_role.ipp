@@ -5,6 +5,7 @@
 #include <phantomdb/cluster/replica_state.hpp>
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 namespace phantomdb::cluster {
@@ -112,6 +113,10 @@ void group_role::report_unreachable(node_id node) {
 
 group_role::clock::duration group_role::election_timeout() const {
     return replica_->options.election_ticks * replica_->options.tick;
+}
+
+void group_role::read_whole_log(storage::lsn_type from, storage::log_reader const& reader) const {
+    replica_->read_log(from, std::numeric_limits<storage::lsn_type>::max(), reader);
 }
 
 void group_role::update_fence() {

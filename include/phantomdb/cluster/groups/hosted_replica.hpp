@@ -40,7 +40,11 @@ public:
     /// Takes part in the group from now on. A consistent read waits for `read_timeout` at most.
     void start(shared_timeout const& read_timeout, bool has_rebuild) {
         auto barrier = [raft = raft_, read_timeout] { raft->wait_for_reads(read_timeout->load(), {}, true); };
-        served_ = node_.attach(role_.group(), {shard_, raft_->times(), std::move(barrier)});
+        // The Raft replica owns the role, so capturing it keeps the role alive.
+        auto read_log = [raft = raft_, &role = role_](storage::lsn_type from, storage::log_reader const& reader) {
+            role.read_whole_log(from, reader);
+        };
+        served_ = node_.attach(role_.group(), {shard_, raft_->times(), std::move(barrier), std::move(read_log)});
         if (has_rebuild) served_->note_rebuild();
         raft_->start(*this);
     }

@@ -41,6 +41,7 @@ public:
             recover_outcomes();
         }
         repair();
+        await_outcomes();
         std::string report = host_.write_report(find_gaps());
         finish(report);
         return report;
@@ -160,11 +161,16 @@ private:
             }
         });
         is_repaired_ = true;
-        await("the outcomes of the commits that were under way", [&] {
-            return std::ranges::all_of(plan_.steps, [&](auto const& entry) {
-                return trace(entry.first, {}).oldest_undecided >= entry.second.record.gap_to;
-            });
-        });
+    }
+
+    /// An intact group can also have prepared a commit whose other part is lost. It needs the recovered outcomes too.
+    void await_outcomes() const {
+        group_time gap_to = 0;
+        for (auto const& [group, step] : plan_.steps) gap_to = std::max(gap_to, step.record.gap_to);
+        for (group_id const group : node_.map()->ready_groups()) {
+            await("the outcomes of the commits that were under way",
+                  [&] { return trace(group, {}).oldest_undecided >= gap_to; });
+        }
     }
 
     /// Returns the commits that other groups have applied, and the rebuilt group has not, in the order of their times.

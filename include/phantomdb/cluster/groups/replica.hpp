@@ -31,6 +31,8 @@ struct replica_parts {
     std::shared_ptr<log_times> times;
     /// Returns once this replica has applied all that was committed before the call. Throws 57P03 if it cannot.
     std::function<void()> read_barrier;
+    /// Reads the Raft log to its end, including entries that are not applied. The root group does not need this.
+    std::function<void(storage::lsn_type from, storage::log_reader const&)> read_whole_log = nullptr;
 };
 
 /// A state that a snapshot may read for as long as it likes.
@@ -79,6 +81,9 @@ public:
     /// Returns the term in which this replica leads, or 0.
     raft::term_number leading_term() const { return leading_term_.load(); }
     void catch_up() const { parts_.read_barrier(); }
+    void read_whole_log(storage::lsn_type from, storage::log_reader const& reader) const {
+        parts_.read_whole_log(from, reader);
+    }
     void receive(raft::node_id from, call_message message);
     void tick();
     void stop();

@@ -192,8 +192,11 @@ two_phase_commits::resolution two_phase_commits::find_outcome(commit_id id, std:
         return {record->time, true, losses};
     }
     // A rebuilt group may lack the outcome of a commit whose records the other participants have deleted.
-    if (std::ranges::any_of(participants,
-                            [&](group_id group) { return find_unfinished_rebuild(root, group).has_value(); })) {
+    // Its rebuild may also have begun while the requests waited. Its refusal then has the time `after_expiry`.
+    auto const is_rebuilding = [&](group_id group) { return find_unfinished_rebuild(root, group).has_value(); };
+    bool const has_doubtful_refusal =
+        std::ranges::count(records, commit_record::after_expiry, &commit_record::time) > 0;
+    if (has_doubtful_refusal || std::ranges::any_of(participants, is_rebuilding)) {
         node_.root().catch_up();
         if (group_time const time =
                 stored_number(node_.root().shard().stored(), recovered_outcome_prefix() + id.bytes()))
