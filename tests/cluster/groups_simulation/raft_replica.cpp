@@ -41,6 +41,9 @@ raft_replica::raft_replica(world& context, raft_group& group, host owner, raft::
     : world_(context), group_(group), host_(std::move(owner)), applied_(checkpoint), committed_(checkpoint) {
     parts_.times = std::make_shared<cluster::log_times>(host_.time);
     parts_.read_barrier = [this] { await_read_index(); };
+    parts_.read_whole_log = [this](storage::lsn_type from, storage::log_reader const& reader) {
+        for (; from <= group_.entries().size(); ++from) reader(from, group_.entries()[from - 1].batch);
+    };
     mvcc::shard_options options;
     options.in_memory = true;
     options.background = false;

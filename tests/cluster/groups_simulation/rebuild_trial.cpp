@@ -77,34 +77,71 @@ private:
     node_process& process_;
 };
 
+node_id rebuild_trial::any_member(group_id group) {
+    auto const& members = cluster_.groups().at(group).members();
+    return std::next(members.begin(), static_cast<std::ptrdiff_t>(world_.random.below(members.size())))->first;
+}
+
+cluster::commit_trace rebuild_trial::state_of(group_id group, node_id node) const {
+    if (cluster_.groups().at(group).members().at(node) == nullptr) return {};
+    auto const replica = cluster_.processes().at(node)->node().replica(group);
+    return replica != nullptr && replica->has_history() ? cluster::trace_commits(*replica, {})
+                                                        : cluster::commit_trace();
+}
+
+void rebuild_trial::stall_until(group_id group, node_id node, std::uint64_t time_ms) {
+    if (auto* const replica = cluster_.groups().at(group).members().at(node))
+        replica->stall(time_ms - world_.clock.now() + 1);
+}
+
+void rebuild_trial::lose_majority(group_id group, node_id survivor, simulated_cluster::survivor_log log) {
+    logs_at_loss_[group] = replay(world_, cluster_.groups());
+    last_loss_ = world_.next_moment();
+    cluster_.lose_majority(group, survivor, log);
+}
+
 void rebuild_trial::plan_loss() {
     auto const group = static_cast<group_id>(1 + world_.random.below(world_.plan.groups - 1));
     if (!victims_.insert(group).second) return;
-    auto const& members = cluster_.groups().at(group).members();
-    auto const survivor = std::next(members.begin(), static_cast<std::ptrdiff_t>(world_.random.below(members.size())));
+    node_id const survivor = any_member(group);
     constexpr std::uint64_t patience_ms = 200;
-    isolate_survivor(group, survivor->first, world_.random.chance(1, 3) ? patience_ms : 0);
+    isolate_survivor(group, survivor, world_.random.chance(1, 3) ? patience_ms : 0);
 }
 
 void rebuild_trial::isolate_survivor(group_id group, node_id node, std::uint64_t patience_ms) {
-    auto const survivor = cluster_.groups().at(group).members().find(node);
-    if (patience_ms > 0 && survivor->second != nullptr) {
-        auto const replica = cluster_.processes().at(node)->node().replica(group);
-        auto const trace = replica != nullptr && replica->has_history() ? cluster::trace_commits(*replica, {})
-                                                                        : cluster::commit_trace();
-        if (trace.oldest_undecided >= trace.last_entry) {
+    if (patience_ms > 0 && cluster_.groups().at(group).members().at(node) != nullptr) {
+        if (auto const state = state_of(group, node); state.oldest_undecided >= state.last_entry) {
             world_.clock.after(nullptr, 1, [=, this] { isolate_survivor(group, node, patience_ms - 1); });
             return;
         }
     }
-    bool const is_lagging = world_.random.chance(3, 4);
+    using enum simulated_cluster::survivor_log;
+    auto const log = world_.random.chance(3, 4) ? cut_anywhere : current;
     std::uint64_t const delay_ms = world_.random.below(world_.pick<std::uint64_t>({20, 150, 1000}));
-    if (is_lagging && survivor->second != nullptr) survivor->second->stall(delay_ms + 1);
-    world_.clock.after(nullptr, delay_ms, [this, group, is_lagging, node] {
-        logs_at_loss_[group] = replay(world_, cluster_.groups());
-        last_loss_ = world_.next_moment();
-        cluster_.lose_majority(group, node, is_lagging);
-    });
+    if (log != current) stall_until(group, node, world_.clock.now() + delay_ms);
+    world_.clock.after(nullptr, delay_ms, [=, this] { lose_majority(group, node, log); });
+}
+
+void rebuild_trial::plan_losses_after_long_lag() {
+    using enum simulated_cluster::survivor_log;
+    std::uint64_t const delay_ms = 1500 + world_.random.below(2000), loss_ms = world_.clock.now() + delay_ms;
+    for (group_id group = 1; group < std::min<group_id>(3, world_.plan.groups); ++group) {
+        victims_.insert(group);
+        node_id const node = any_member(group);
+        if (group == 1) stall_when_undecided(group, node, world_.random.chance(2, 3), loss_ms);
+        else stall_until(group, node, loss_ms);
+        world_.clock.after(nullptr, delay_ms,
+                           [=, this] { lose_majority(group, node, group == 1 ? only_applied : whole); });
+        if (world_.random.chance(1, 2)) return;
+    }
+}
+
+void rebuild_trial::stall_when_undecided(group_id group, node_id node, bool needs_later_entry, std::uint64_t until_ms) {
+    if (world_.clock.now() >= until_ms) return;
+    auto const state = state_of(group, node);
+    if (state.oldest_undecided < (needs_later_entry ? state.last_entry : cluster::newest_time))
+        return stall_until(group, node, until_ms);
+    world_.clock.after(nullptr, 1, [=, this] { stall_when_undecided(group, node, needs_later_entry, until_ms); });
 }
 
 bool rebuild_trial::is_finished() const {

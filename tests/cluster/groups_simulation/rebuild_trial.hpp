@@ -19,6 +19,8 @@ public:
 
     /// Lets one replica of an intact group fall behind, and destroys the others a moment later.
     void plan_loss();
+    /// One survivor's log ends with an undecided commit. That of another group has its whole log, but applied little.
+    void plan_losses_after_long_lag();
     bool is_finished() const;
     /// Calls the rebuild once, and aims faults at its steps. A task of the root group's leader runs this.
     void rebuild(node_process& process);
@@ -31,6 +33,13 @@ public:
 private:
     class host;
 
+    node_id any_member(group_id group);
+    /// Returns the replica's state without commits, or an empty one if the replica does not run.
+    cluster::commit_trace state_of(group_id group, node_id node) const;
+    void stall_until(group_id group, node_id node, std::uint64_t time_ms);
+    /// With `needs_later_entry`, the commit must be older than the replica's last entry.
+    void stall_when_undecided(group_id group, node_id node, bool needs_later_entry, std::uint64_t until_ms);
+    void lose_majority(group_id group, node_id survivor, simulated_cluster::survivor_log log);
     /// It first waits up to `patience_ms` until the survivor has an undecided commit that is older than its last entry.
     void isolate_survivor(group_id group, node_id node, std::uint64_t patience_ms);
     void judge_reports(replayed_logs const& logs) const;

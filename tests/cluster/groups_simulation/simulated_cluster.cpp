@@ -196,13 +196,14 @@ void simulated_cluster::inject_long_fault(std::uint64_t duration_ms) {
     }
 }
 
-void simulated_cluster::lose_majority(group_id group, node_id survivor, bool is_lagging) {
+void simulated_cluster::lose_majority(group_id group, node_id survivor, survivor_log log) {
     for (auto const& [node, replica] : groups_[group].members()) {
-        if (replica != nullptr && (node != survivor || is_lagging)) crash(*processes_.at(node));
+        if (replica != nullptr && (node != survivor || log != survivor_log::current)) crash(*processes_.at(node));
     }
     raft::log_index const applied = processes_.at(survivor)->replicas().at(group)->applied();
-    raft::log_index const last = groups_[group].entries().size();
-    groups_[group].lose_all_but(survivor, is_lagging ? applied + world_.random.below(last - applied + 1) : last);
+    raft::log_index const last = log == survivor_log::only_applied ? applied : groups_[group].entries().size();
+    groups_[group].lose_all_but(
+        survivor, log == survivor_log::cut_anywhere ? applied + world_.random.below(last - applied + 1) : last);
     world_.has_lost_commits = true;
 }
 

@@ -28,9 +28,10 @@ public:
 
     /// Cuts one link in one or both directions, cuts off a node in one direction, or suspends a process.
     void inject_long_fault(std::uint64_t duration_ms);
-    /// Destroys all replicas of the group but the survivor's, and restarts their nodes. With `is_lagging`, the survivor
-    /// restarts too, and keeps only a part of the entries that it has not applied.
-    void lose_majority(group_id group, node_id survivor, bool is_lagging);
+    /// Says which entries a survivor keeps. Unless it is `current`, the survivor restarts.
+    enum class survivor_log : std::uint8_t { current, whole, cut_anywhere, only_applied };
+    /// Destroys all replicas of the group but the survivor's, and restarts their nodes.
+    void lose_majority(group_id group, node_id survivor, survivor_log log);
     /// Elects a leader of the group, and returns its process, or null if the group has none.
     node_process* elect(group_id group, std::uint64_t unnoticed_ms = 0);
     node_process* leader_of(group_id group) const;

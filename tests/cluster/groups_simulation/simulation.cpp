@@ -52,7 +52,8 @@ public:
         run_for(20 + 10 * world_.plan.delay_ms);
         world_.is_faulty = world_.plan.has_faults;
         fault_percent_ = world_.pick({2U, 6U, 15U});
-        if (options.is_only_rebuild) return run_through_rebuild();
+        if (options.is_only_rebuild)
+            return world_.random.chance(1, 4) ? rebuild_after_long_lag() : run_through_rebuild();
         std::uint64_t const bursts = 1 + world_.random.below(3);
         for (std::uint64_t burst = 0; burst < bursts; ++burst) {
             if (burst > 0) run_for(world_.random.below(world_.pick<std::uint64_t>({100, 1000, 2500})));
@@ -175,14 +176,26 @@ private:
         if (!run_until([&] { return is_task_over_; })) throw violation("a task does not finish");
     }
 
-    /// The operator repeats the call until all groups are rebuilt. Clients, moves and faults go on meanwhile.
     void run_through_rebuild() {
-        constexpr std::uint64_t faults_ms = 20'000, limit_ms = 120'000;
         world_.is_faulty = true;
         start_burst(6);
         run_for(world_.random.below(50 * world_.plan.delay_ms));  // The survivor may then have prepared commits.
         do rebuilds_.plan_loss();
         while (world_.random.chance(1, 4));
+        await_rebuild();
+    }
+
+    /// Without other faults, the commits that the survivors miss finish, and their records are deleted.
+    void rebuild_after_long_lag() {
+        world_.is_faulty = false;
+        start_burst(20);
+        rebuilds_.plan_losses_after_long_lag();
+        await_rebuild();
+    }
+
+    /// The operator repeats the call until all groups are rebuilt. Clients, moves and faults go on meanwhile.
+    void await_rebuild() {
+        constexpr std::uint64_t faults_ms = 20'000, limit_ms = 120'000;
         for (std::uint64_t const start = world_.clock.now(); !rebuilds_.is_finished(); run_for(100)) {
             if (world_.clock.now() > start + faults_ms) world_.is_faulty = false;
             if (world_.clock.now() > start + limit_ms) throw violation("a rebuild does not finish");
