@@ -10,4 +10,11 @@ namespace phantomdb::test::groups {
 /// settled cluster, which cannot be used afterwards.
 void race_outcome_with_loss(world& context, simulated_cluster& cluster, node_process& process);
 
+// These two commit in groups 1 to 3, as if group 3 had voted before it lost its majority. They run on a task of `process`.
+
+/// Only group 1 gets the outcome, while the recovery is already waiting for group 3.
+void send_outcome_during_recovery(world& context, node_process& process);
+/// The other votes arrive after the rebuild. Throws `violation` if the commit is acknowledged.
+void commit_with_lost_vote(world& context, node_process& process);
+
 }  // namespace phantomdb::test::groups

@@ -150,6 +150,7 @@ REBUILD_OMISSIONS = {
     "gap_ignores_undecided": [replace("rebuild.ipp", "survivor.oldest_undecided", "OMIT ? newest_time : survivor.oldest_undecided")],
     "unapplied_outcomes_are_ignored": [replace("commit_trace.ipp", "if (request.needs_leader ||", "if (OMIT || request.needs_leader ||")],
     "late_refusal_aborts": [replace("two_phase.ipp", "if (has_doubtful_refusal ||", "if ((!OMIT && has_doubtful_refusal) ||")],
+    "lost_vote_counts": [replace("two_phase.ipp", "&& !is_slow;", "&& (OMIT || !is_slow);")],
     "old_snapshot_reads_survivor": [replace("replica.ipp", "time >= rebuild->gap_to", "OMIT || time >= rebuild->gap_to")],
     "lost_record_counts_as_aborted": [skip("replica_orders.ipp", "if (auto const rebuild = find_rebuild(")],
     "report_trusts_any_replica": [skip("node.ipp", "if (request.needs_leader)")],

@@ -100,6 +100,11 @@ void rebuild_trial::lose_majority(group_id group, node_id survivor, simulated_cl
     cluster_.lose_majority(group, survivor, log);
 }
 
+void rebuild_trial::lose_now(group_id group) {
+    victims_.insert(group);
+    lose_majority(group, any_member(group), simulated_cluster::survivor_log::whole);
+}
+
 void rebuild_trial::plan_loss() {
     auto const group = static_cast<group_id>(1 + world_.random.below(world_.plan.groups - 1));
     if (!victims_.insert(group).second) return;

@@ -21,6 +21,7 @@ public:
     void plan_loss();
     /// One survivor's log ends with an undecided commit. That of another group has its whole log, but applied little.
     void plan_losses_after_long_lag();
+    void lose_now(group_id group);
     bool is_finished() const;
     /// Calls the rebuild once, and aims faults at its steps. A task of the root group's leader runs this.
     void rebuild(node_process& process);

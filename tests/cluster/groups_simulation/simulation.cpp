@@ -52,8 +52,7 @@ public:
         run_for(20 + 10 * world_.plan.delay_ms);
         world_.is_faulty = world_.plan.has_faults;
         fault_percent_ = world_.pick({2U, 6U, 15U});
-        if (options.is_only_rebuild)
-            return world_.random.chance(1, 4) ? rebuild_after_long_lag() : run_through_rebuild();
+        if (options.is_only_rebuild) return run_any_rebuild();
         std::uint64_t const bursts = 1 + world_.random.below(3);
         for (std::uint64_t burst = 0; burst < bursts; ++burst) {
             if (burst > 0) run_for(world_.random.below(world_.pick<std::uint64_t>({100, 1000, 2500})));
@@ -174,6 +173,36 @@ private:
             is_task_over_ = true;
         });
         if (!run_until([&] { return is_task_over_; })) throw violation("a task does not finish");
+    }
+
+    void run_any_rebuild() {
+        if (world_.random.chance(1, 4)) return rebuild_after_long_lag();
+        bool const has_usual_timers =
+            !world_.plan.has_fast_timers && world_.plan.limits.recover_after == cluster::group_limits().recover_after;
+        if (world_.plan.groups > 3 && has_usual_timers && world_.random.chance(1, 3)) return rebuild_amid_commit();
+        run_through_rebuild();
+    }
+
+    void rebuild_amid_commit() {
+        world_.is_faulty = false;
+        settle(false);
+        rebuilds_.lose_now(3);
+        run_until([&] {
+            return std::ranges::all_of(cluster_.processes(),
+                                       [](auto const& entry) { return entry.second->is_running(); });
+        });
+        run_for(2000);
+        node_process* const process = cluster_.any_running_process();
+        if (world_.random.chance(1, 2)) {
+            run_task(*process, [&] { send_outcome_during_recovery(world_, *process); });
+        } else {
+            ++busy_clients_;
+            process->run([=, this] {
+                catch_violations([&] { commit_with_lost_vote(world_, *process); });
+                --busy_clients_;
+            });
+        }
+        await_rebuild();
     }
 
     void run_through_rebuild() {

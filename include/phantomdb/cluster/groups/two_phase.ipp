@@ -84,7 +84,9 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     std::uint64_t losses = 0;
     std::optional<outcome> decided;
     try {
-        bool const has_all_votes = failure == failures.end() && !is_late();
+        // A participant can have lost its vote and been rebuilt, but that takes a lease, which is longer than this.
+        bool const is_slow = node_.around().now() - begun > std::chrono::seconds(5);
+        bool const has_all_votes = failure == failures.end() && !is_late() && !is_slow;
         resolution const result =
             has_all_votes ? resolution{std::ranges::max(votes)} : find_outcome(id, participants, earliest);
         if (result.is_certain) decided.emplace(result.decided);
@@ -92,7 +94,7 @@ void two_phase_commits::commit(std::vector<group_id> const& participants, prepar
     } catch (std::exception const&) {
         decided.reset();
     }
-    if (decided && !decided->has_value() && is_late()) decided.reset();
+    if (decided && !decided->has_value() && (is_late() || failure == failures.end())) decided.reset();
     auto const progress =
         deliver(id, participants, decided ? std::optional(resolution{*decided, true, losses}) : std::nullopt);
     if (!decided) throw coordinator::unknown_error("Check phantom.transaction_status before you run it again.");
