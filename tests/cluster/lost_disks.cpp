@@ -33,7 +33,7 @@ std::string members_of(test::real_cluster& cluster) {
 void damage_log_of(test::real_cluster& cluster, int node) {
     std::filesystem::path largest;
     for (auto const& file : std::filesystem::directory_iterator(cluster.folder_of(node) + "/raft")) {
-        if (file.path().filename().string().find("spare") != std::string::npos) continue;
+        if (!file.path().filename().string().starts_with("log-")) continue;
         if (largest.empty() || file.path() < largest) largest = file.path();
     }
     std::fstream bytes(largest, std::ios::in | std::ios::out | std::ios::binary);

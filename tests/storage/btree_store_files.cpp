@@ -448,7 +448,7 @@ TEST_CASE("flipped bits are found wherever they are") {
     for (std::size_t bit = 0; bit < 100 * 8; ++bit) try_out(bit);
     for (std::size_t bit = page_bytes * 8; bit < (page_bytes + 100) * 8; ++bit) try_out(bit);
     REQUIRE(reported > 300);
-    REQUIRE(refused > 10);
+    REQUIRE(refused == 0);  // A damaged map is rebuilt.
     // A damaged root is made good from the other one. The rest of what nobody minds are free pages.
     std::size_t free_pages = 0;
     {

@@ -1,5 +1,6 @@
 /// @file Tests the classes that hide the engines. The engines themselves are tested through their templates.
 #include <phantomdb/storage/database_store.hpp>
+#include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/write_tree.hpp>
 
 #include "storage/ordered_store_laws.hpp"

@@ -56,6 +56,19 @@ sim::environment moved_to(engine target) {
     return world;
 }
 
+void damage_newest_manifest(sim::environment const& world) {
+    std::string const manifest = newest_manifest(world);
+    world.machine().flip_bit(manifest, 8 * (world.machine().contents(manifest).size() / 2));
+}
+
+void check_damage_is_harmless(sim::environment world) {
+    damage_log const log("db");
+    store_type store(world, "db", small());
+    CHECK(log.findings().size() == 1);
+    record(store, {5, engine::btree, engine::lsm, std::nullopt, nullptr}, 3);
+    CHECK(store.snapshot().count(object_prefix(5), object_prefix(6)) == 500);
+}
+
 bool is_refused(sim::environment world) {
     try {
         store_type const store(world, "db", small());
@@ -157,21 +170,32 @@ TEST_CASE("a move does not go on while an engine has a batch that was not publis
 }
 
 TEST_CASE("an engine that has lost the last of a move is refused") {
-    sim::environment const world = moved_to(engine::lsm);
-    CHECK_FALSE(is_refused(world.restarted()));
-    sim::environment const damaged = world.restarted();
-    std::string const manifest = newest_manifest(damaged);
-    damaged.machine().flip_bit(manifest, 8 * (damaged.machine().contents(manifest).size() / 2));
+    sim::environment damaged = moved_to(engine::lsm).restarted();
+    std::string note(24, '\0');
+    damaged.open("db/engines", env::open_mode::read).read_at(0, note);
+    codec::store_fixed(note.data() + 8, codec::load_fixed<std::uint64_t>(note.data() + 8) + 1);
+    codec::append_fixed(note, codec::crc32c(note));  // Earlier releases noted the newest manifest, which had no copy.
+    damaged.open("db/engines", env::open_mode::write).write_at(0, note);
+    CHECK_FALSE(is_refused(damaged.restarted()));
+    damage_newest_manifest(damaged);
     CHECK(is_refused(damaged));
 }
 
-TEST_CASE("a damaged note of what engines have had is refused") {
+TEST_CASE("a damaged manifest loses nothing of a move") {
+    sim::environment const damaged = moved_to(engine::lsm).restarted();
+    damage_newest_manifest(damaged);
+    check_damage_is_harmless(damaged);
+}
+
+TEST_CASE("a damaged note of what engines have had is refused only together with a damaged manifest") {
     sim::environment const world = moved_to(engine::lsm);
     std::uint64_t const bits = 8 * world.machine().contents("db/engines").size();
     REQUIRE(bits == 8 * 28);
     for (std::uint64_t bit = 0; bit < bits; bit += 5) {
         sim::environment const damaged = world.restarted();
         damaged.machine().flip_bit("db/engines", bit);
+        check_damage_is_harmless(damaged.restarted());
+        damage_newest_manifest(damaged);
         CHECK(is_refused(damaged));
     }
 }

@@ -33,11 +33,19 @@ laws::records contents(sim::environment& environment) {
     return found;
 }
 
-/// The names in the directory of the log that begin with `prefix`.
+/// The names in the directory of the log that begin with `prefix`, without the end marker.
 std::vector<std::string> files_with(sim::environment const& environment, std::string const& prefix) {
     std::vector<std::string> found = environment.machine().files();
-    std::erase_if(found, [&](std::string const& path) { return !path.starts_with("db/log/" + prefix); });
+    std::erase_if(found, [&](std::string const& path) {
+        return !path.starts_with("db/log/" + prefix) || path.find(log_end_marker_prefix) != std::string::npos;
+    });
     return found;
+}
+
+std::vector<std::string> segment_names(sim::environment const& environment) {
+    std::vector<std::string> names = files_with(environment, "log-");
+    for (std::string& name : names) name.erase(0, name.rfind('/') + 1);
+    return names;
 }
 
 /// Appends, each record durable, until the log has begun `segments` segments in its life.
@@ -176,7 +184,7 @@ TEST_CASE("every flipped bit in the records of a closed log is noticed, the last
     }
     laws::records const whole = contents(environment);
     std::mt19937_64 random(7);
-    std::vector<std::string> const files = environment.machine().files();
+    std::vector<std::string> const files = files_with(environment, "");
     REQUIRE(files.size() >= 2);
     int refused = 0;
     for (int i = 0; i < 3000; ++i) {
@@ -238,7 +246,7 @@ TEST_CASE("segments that were being removed may be there in any combination") {
         for (int i = 0; i < 100; ++i) log->append(std::string(1000, 'x'));
         log->wait_durable(100);
     }
-    auto const names = environment.list("db/log");
+    auto const names = segment_names(environment);
     REQUIRE(names.size() >= 5);
     for (std::uint64_t left = 0; left < 8; ++left) {  // of the first three
         auto after = environment.restarted();
@@ -668,7 +676,7 @@ TEST_CASE("every flipped bit in a recycled segment is noticed or harmless") {
     laws::records whole;
     open_log(environment, [&](lsn_type lsn, std::string_view payload) { whole[lsn] = payload; }, after);
     REQUIRE(whole.size() >= 16);
-    std::vector<std::string> const files = environment.machine().files();
+    std::vector<std::string> const files = files_with(environment, "");
     std::mt19937_64 random(11);
     int refused = 0;
     for (int i = 0; i < 2000; ++i) {
@@ -749,7 +757,7 @@ TEST_CASE("verify names the file and the place of what is damaged, open or not")
     for (int i = 0; i < 200; ++i) log->wait_durable(log->append(std::string(500, 'x')));
     log->verify(to);
     CHECK(found.empty());
-    std::vector<std::string> const names = environment.list("db/log");
+    std::vector<std::string> const names = segment_names(environment);
     REQUIRE(names.size() > 3);
     constexpr std::uint64_t record = 32 + 504;
     for (std::size_t segment : {std::size_t{1}, names.size() - 1}) {

@@ -16,6 +16,7 @@
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/env/paths.hpp>
 #include <phantomdb/storage/any_log.hpp>
+#include <phantomdb/storage/log_end_marker.hpp>
 #include <phantomdb/storage/log_segment.hpp>
 
 #include <filesystem>
@@ -97,7 +98,8 @@ inline void finish_first_node(std::string const& directory) {
     for (auto const& entry : std::filesystem::directory_iterator(log, ignored)) {
         std::string const name = entry.path().filename().string();
         if (storage::detail::is_numbered(name, storage::detail::segment_prefix) ||
-            storage::detail::is_numbered(name, storage::detail::spare_prefix))
+            storage::detail::is_numbered(name, storage::detail::spare_prefix) ||
+            name.starts_with(storage::log_end_marker_prefix))
             std::filesystem::remove(entry.path(), ignored);
     }
     if (!std::filesystem::is_symlink(log, ignored))

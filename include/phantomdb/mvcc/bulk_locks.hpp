@@ -9,7 +9,7 @@
 
 #include <phantomdb/base/function_ref.hpp>
 #include <phantomdb/mvcc/options.hpp>
-#include <phantomdb/storage/hybrid/routes.hpp>
+#include <phantomdb/storage/object_keys.hpp>
 #include <phantomdb/storage/spill/spill_space.hpp>
 #include <phantomdb/storage/write_tree.hpp>
 

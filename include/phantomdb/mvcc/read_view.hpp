@@ -90,7 +90,11 @@ public:
     /// long as `out` has it.
     void get_many(std::span<std::string_view const> keys, std::span<std::optional<storage::stored_value>> out,
                   codec::wanted_values wanted = {}) const {
-        if constexpr (requires { base_.get_many(keys, out); }) {
+        if (own_.erased() != nullptr && !keys.empty() && own_.hides(keys.front())) [[unlikely]] {
+            // The erased pages may be damaged.
+            for (std::size_t i = 0; i < keys.size(); ++i)
+                out[i] = own_.hides(keys[i]) ? std::nullopt : base_.get(keys[i]);
+        } else if constexpr (requires { base_.get_many(keys, out); }) {
             base_.get_many(keys, out);
         } else {
             for (std::size_t i = 0; i < keys.size(); ++i) out[i] = base_.get(keys[i]);

@@ -43,6 +43,7 @@
 #include <phantomdb/mvcc/store_services.hpp>
 #include <phantomdb/mvcc/transaction.hpp>
 #include <phantomdb/storage/any_log.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/local_log.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 #include <phantomdb/storage/spill/spill_folder.hpp>
@@ -174,6 +175,7 @@ public:
     Environment& environment() { return environment_; }
     std::string const& directory() const { return directory_; }
     Store const& store() const { return store_; }
+    storage::damage_log& damage() const { return damage_; }
     store_filter<Store>* filter() const { return filter_.get(); }
     held_transactions& held() { return held_; }
     feed_clock& feed() { return feed_; }
@@ -361,6 +363,7 @@ private:
 
     Environment environment_;
     std::string directory_;
+    mutable storage::damage_log damage_{directory_};
     shard_options options_;
     typename Environment::lock_type lock_;
     storage::spill_folder<Environment> spill_folder_{environment_, env::join(directory_, "temp")};

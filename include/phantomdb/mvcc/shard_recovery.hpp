@@ -22,7 +22,7 @@ shard<Store, Log, Environment>::shard(std::string directory, shard_options optio
       directory_(std::move(directory)),
       options_(std::move(options)),
       lock_(lock_directory(environment_, directory_, options_.open_log != nullptr)),
-      store_(open_store()),
+      store_(storage::while_opening([this] { return open_store(); })),
       filter_(std::move(filter)),
       locks_(options_.describe_key),
       applier_(store_, queue_, changes_, options_.around_foreign, filter_.get()),
@@ -30,7 +30,7 @@ shard<Store, Log, Environment>::shard(std::string directory, shard_options optio
       moves_(*this, store_, applier_, checkpoints_, options_.advice),
       background_(duties(), options_.on_background_event, options_.checkpoint_timeout) {
     replay();
-    if constexpr (stages) applier_.find_staged();
+    if constexpr (stages) storage::while_opening([this] { applier_.find_staged(); });
     storage::lsn_type const applied = log_applies() ? store_.applied() : log_->last();
     queue_.begin_behind(applied);
     // What was replayed is in no checkpoint yet.
@@ -41,7 +41,7 @@ shard<Store, Log, Environment>::shard(std::string directory, shard_options optio
                 [this](std::exception const& e) { background_.tell_failure(background_task::engine_move, e, {}); });
         }
     }
-    if (!log_applies()) restore_held();
+    if (!log_applies()) storage::while_opening([this] { restore_held(); });
     if (options_.background) background_.start();
     if constexpr (in_files && has_engines) {
         auto const reseal = [this](std::uint32_t first_key, function_ref<void()> step) {
@@ -65,6 +65,14 @@ Store shard<Store, Log, Environment>::open_store() {
         if (options_.in_memory) return Store();
     }
     if constexpr (in_files) {
+        if (std::string const log = env::join(directory_, "log"); !options_.open_log && !environment_.exists(log)) {
+            // The WAL's folder comes first, because a store without a checkpoint cannot show that commits are missing.
+            if (environment_.exists(env::join(directory_, "store"))) {
+                throw error(errc::data_corrupted, "the WAL folder \"" + log + "\" is missing")
+                    .with_hint("Put it back, or restore a backup with phantomd --restore.");
+            }
+            env::create_own_directory(environment_, log);
+        }
         storage::store_options options = options_.store;
         options.before_durable = [this](storage::lsn_type lsn) {
             if (log_ != nullptr) log_->wait_durable(lsn);

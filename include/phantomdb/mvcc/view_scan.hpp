@@ -5,7 +5,7 @@
 #include <phantomdb/mvcc/read_set.hpp>
 #include <phantomdb/mvcc/row_joiner.hpp>
 #include <phantomdb/storage/entry_run.hpp>
-#include <phantomdb/storage/hybrid/routes.hpp>
+#include <phantomdb/storage/object_keys.hpp>
 
 #include <algorithm>
 #include <array>
@@ -35,6 +35,8 @@ public:
         if (own_writes_) {
             own_ = own_writes_->cursor();
             place(own_);
+            if (own_writes_.erased() != nullptr) [[unlikely]]
+                rest_is_erased_ = is_all_erased();
         }
         if (reads_ != nullptr) span_ = reads_->add_span(from_, to_);
     }
@@ -117,7 +119,12 @@ public:
         // The last object is searched to its end, because a bound can lie between a row's key and those of its chunks.
         std::string const end =
             codec::chunk_prefix(to_.size() > 4 ? storage::object_end(storage::object_of(to_)) : to_);
-        return beside(codec::chunk_prefix(from_), end).next_chunk({&first, 1}) == 0;
+        try {
+            return beside(codec::chunk_prefix(from_), end).next_chunk({&first, 1}) == 0;
+        } catch (error const& failure) {
+            if (failure.code != errc::data_corrupted) throw;
+            return false;  // Only the rows with damaged chunks fail.
+        }
     }
 
 private:
@@ -156,6 +163,12 @@ private:
         if (own_writes_.erased() != nullptr && !leave_erased(stop)) return 0;
         if constexpr (Forward) return base_.next_chunk(out, stop);
         else return base_.prev_chunk(out, stop);
+    }
+
+    /// After TRUNCATE or REINDEX, the stored pages must not matter, because they may be damaged.
+    [[gnu::noinline]] bool is_all_erased() const {
+        storage::erased_span const* const span = own_writes_.erased()->find(from_);
+        return span != nullptr && (span->to.empty() || (!to_.empty() && to_ <= span->to));
     }
 
     bool stored_is_valid() const { return !rest_is_erased_ && base_.valid(); }

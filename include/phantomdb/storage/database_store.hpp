@@ -6,9 +6,10 @@
 #pragma once
 
 #include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/codec/engine.hpp>
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/storage/entry_run.hpp>
-#include <phantomdb/storage/hybrid/routes.hpp>
+#include <phantomdb/storage/object_keys.hpp>
 #include <phantomdb/storage/opaque.hpp>
 #include <phantomdb/storage/persistent_store.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
@@ -27,6 +28,7 @@
 namespace phantomdb::storage {
 
 class database_snapshot;
+class routes;
 
 /// Models `ordered_cursor`. It contains the cursors of the engines, so opening one allocates nothing. Every member is a
 /// function call, so long scans should use `next_run` or the chunks.
@@ -57,7 +59,7 @@ private:
     friend class database_snapshot;
     database_cursor(database_snapshot const& snapshot, std::string_view from, std::string_view to);
 
-    opaque<1600 + 7 * sizeof(std::vector<void*>) + 3 * sizeof(std::string)> cursor_;
+    opaque<1728 + 7 * sizeof(std::vector<void*>) + 3 * sizeof(std::string)> cursor_;
 };
 
 /// Models `store_snapshot`. Any thread may use it, and it must not outlive its store. It is copied and destroyed inline.
@@ -72,10 +74,14 @@ public:
     void get_many(std::span<std::string_view const> keys, std::span<std::optional<stored_value>> out) const;
     std::uint64_t count(std::string_view from, std::string_view to) const;
     /// The range limits what a routed snapshot fetches from other nodes. The cursor may show keys outside of it.
+    /// Damage outside of it ends the cursor instead of throwing.
     database_cursor cursor(std::string_view from = {}, std::string_view to = {}) const { return {*this, from, to}; }
 
     /// Returns null if the keys can only be read as rows.
     std::unique_ptr<column_cursor> columns(column_request const& request) const;
+
+    /// Visits the keys of `object` on readable pages. Some may be deleted. The snapshot must not be routed.
+    void for_each_surviving_key(std::uint32_t object, function_ref<void(std::string_view)> visit) const;
 
     /// Estimates the entries of `object` that are deleted but not compacted. Returns nothing outside the LSM engine.
     std::optional<std::uint64_t> buried(std::uint32_t object) const;
@@ -142,7 +148,7 @@ public:
     std::shared_ptr<routes const> whereabouts() const;
     bool has_engines() const;
     std::optional<std::string> copy_piece(std::uint32_t object, std::string const& from, std::size_t rows);
-    void make_durable(engine where);
+    void make_durable(codec::engine where);
 
 private:
     struct engines;

@@ -54,6 +54,9 @@ std::unique_ptr<column_cursor> database_snapshot::columns(column_request const& 
     return conversion::borrow(*this)->columns(request);
 }
 
+void database_snapshot::for_each_surviving_key(std::uint32_t object, function_ref<void(std::string_view)> visit) const {
+    conversion::borrow(*this)->for_each_surviving_key(object, visit);
+}
 std::optional<std::uint64_t> database_snapshot::buried(std::uint32_t object) const {
     return conversion::borrow(*this)->buried(object);
 }

@@ -126,6 +126,7 @@ private:
         newest.file.write_at(from, bytes.substr(from, end_ - from));
         newest.file.sync();
         files_.sync_names();
+        files_.mark_end(reading_.number);
         return newest;
     }
 
@@ -134,16 +135,18 @@ private:
                     "commit log file \"" + files_.path_of(number) + "\" is damaged at offset " + std::to_string(offset))
             .with_detail("Commits after LSN " + std::to_string(last_) + " were acknowledged and cannot be read.")
             .with_hint(
-                "Restore the directory from a backup. Or give up all commits after that one: keep a copy, truncate "
+                "Restore a backup with phantomd --restore. Or give up all commits after that one: keep a copy, "
+                "truncate "
                 "this file to " +
                 std::to_string(offset) +
-                " bytes (or remove it, if that is 0), and remove the log files with higher numbers.");
+                " bytes (or remove it, if that is 0), and remove the log files with higher numbers and the file "
+                "DO-NOT-DELETE-*.");
     }
     [[noreturn]] void throw_missing(std::string const& name, lsn_type have, lsn_type need) const {
         throw error(errc::data_corrupted, "the commit log in \"" + files_.directory() + "\" is incomplete")
             .with_detail("Records from LSN " + std::to_string(have + 1) + " to " + std::to_string(need) +
                          " are missing; see \"" + name + "\".")
-            .with_hint("Restore the missing files, or the whole directory from a backup.");
+            .with_hint("Put the missing files back, or restore a backup with phantomd --restore.");
     }
 
     segment_files<Environment>& files_;

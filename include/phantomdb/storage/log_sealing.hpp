@@ -5,6 +5,7 @@
 #pragma once
 
 #include <phantomdb/env/sealer.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/log_segment.hpp>
 
 #include <string>
@@ -43,7 +44,7 @@ public:
             return buffer;
         throw error(errc::data_corrupted, "WAL file \"" + directory_ + '/' + segment_name(in.number) +
                                               "\" was changed at offset " + std::to_string(record.offset))
-            .with_hint("Restore the directory from a backup.");
+            .with_hint(restore_hint);
     }
 
     /// Seals the records of a segment's file again, in place. Throws `data_corrupted`.

@@ -32,9 +32,17 @@ struct store_options {
     std::uint64_t side_cache_bytes = UINT64_MAX;
     /// The caches use only this fraction of their bytes, because other stores of the process have the rest.
     double cache_share = 1;
+    /// Keys begin with the IDs of objects. A B+tree then lists its objects, which narrows the range of a damaged page.
+    bool has_object_keys = false;
+
+    store_options with_object_keys() const {
+        store_options options = *this;
+        options.has_object_keys = true;
+        return options;
+    }
 
     store_options of_side_engine() const {
-        store_options side = *this;
+        store_options side = with_object_keys();
         if (side_cache_bytes < cache_bytes) side.cache_bytes = side_cache_bytes;
         return side;
     }

@@ -17,6 +17,7 @@
 
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/env/environment.hpp>
+#include <phantomdb/storage/log_end_marker.hpp>
 #include <phantomdb/storage/log_sealing.hpp>
 #include <phantomdb/storage/log_segment.hpp>
 
@@ -136,6 +137,8 @@ public:
     std::vector<std::uint64_t> clear_up(lsn_type after) {
         std::vector<std::string> const names = environment_.list(directory_);
         std::vector<std::uint64_t> segments = numbers_in(names, detail::segment_prefix);
+        for (std::string const& name : names) end_marker_.note_file(name);
+        end_marker_.require_end_at(segments.empty() ? 0 : segments.back());
         if (std::ranges::count(names, "resealed") != 0) environment_.remove(resealed_path());
         bool const anywhere = after == wherever_it_begins;
         if (anywhere) leftovers_ = take_below_gap(segments);
@@ -152,6 +155,7 @@ public:
 
     /// Removes a segment that was never begun to the end. Durable.
     void remove(std::uint64_t number) {
+        end_marker_.require_end_at(number - 1);
         environment_.remove(path_of(number));
         environment_.sync_directory(directory_);
     }
@@ -160,6 +164,8 @@ public:
     segment_type open(std::uint64_t number, detail::segment_identity identity, std::uint64_t bytes) {
         return {number, identity, environment_.open(path_of(number), env::open_mode::write), bytes};
     }
+    /// The segment must be durable.
+    void mark_end(std::uint64_t number) { end_marker_.advance(number); }
     void sync_names() { environment_.sync_directory(directory_); }
 
     // ---- writing ----
@@ -185,10 +191,12 @@ public:
             }
             environment_.sync_directory(directory_);
             std::uint64_t const size = file.size();
-            std::lock_guard const hold(mutex_);
+            std::unique_lock hold(mutex_);
             segments_.push_back(next);
             ++(spare ? recycled_ : made_);
             has_room_ = has_room_ || !spare;
+            hold.unlock();
+            mark_end(next.number);
             return {next.number, next.identity, std::move(file), size};
         } catch (...) {
             environment_.remove(made);
@@ -367,6 +375,7 @@ private:
     Environment& environment_;
     std::string const directory_;
     detail::log_sealing const sealing_{directory_};
+    log_end_marker<Environment> end_marker_{environment_, directory_};
     std::uint64_t const segment_bytes_;
     std::atomic<std::uint64_t> made_{0}, recycled_{0};
 

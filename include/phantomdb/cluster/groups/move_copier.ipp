@@ -3,6 +3,7 @@
 
 #include <phantomdb/cluster/groups/move_copier.hpp>
 #include <phantomdb/codec/split_row.hpp>
+#include <phantomdb/storage/hybrid/routes.hpp>
 
 #include <algorithm>
 #include <utility>

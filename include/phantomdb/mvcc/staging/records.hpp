@@ -17,6 +17,7 @@
 
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/mvcc/feed_records.hpp>
+#include <phantomdb/storage/slice.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
 #include <string>
@@ -72,9 +73,12 @@ void for_each_staged_range(storage::write_batch const& batch, Visit const& visit
 template <class Snapshot>
 bool has_commit_records(Snapshot const& snapshot) {
     std::string const prefix = key_of(key_kind::record);
+    std::string end = prefix;
+    ++end.back();
+    storage::slice first;
     auto cursor = snapshot.cursor();
     cursor.seek(prefix);
-    return cursor.valid() && std::string_view(cursor.key()).starts_with(prefix);
+    return cursor.next_chunk({&first, 1}, end) != 0;
 }
 
 }  // namespace phantomdb::mvcc::staging

@@ -10,6 +10,7 @@
 #include <phantomdb/sql/system/operators.hpp>
 #include <phantomdb/sql/system/text_search.hpp>
 #include <phantomdb/sql/system/time_zones.hpp>
+#include <phantomdb/storage/log_end_marker.hpp>
 #include <phantomdb/value/castable.hpp>
 
 #include <chrono>
@@ -102,6 +103,7 @@ void fill_log_files(system_rows& rows) {
     if (directory.empty()) return;
     std::error_code failed;
     for (auto const& file : std::filesystem::directory_iterator(directory / "log", failed)) {
+        if (file.path().filename().string().starts_with(storage::log_end_marker_prefix)) continue;
         auto const size = file.file_size(failed);
         auto const written = file.last_write_time(failed);
         if (failed) continue;  // a checkpoint has removed it meanwhile

@@ -5,34 +5,44 @@
 ///                     u32 pages of the file · u64 generation · u64 LSN · u64 version of the tree · u64 keys ·
 ///                     u64 word of the root node (0: no keys) · u32 first page of the map · u32 pages of the map ·
 ///                     u32 CRC32C of these pages · zeros
-///     the map         one bit for each page of the file, the lowest bit of the first byte for page 0; set: in use; zeros
+///     the map         one bit for each page of the file, the lowest bit of the first byte for page 0; set: in use;
+///                     zeros up to a multiple of 8 · u32 length (0: none) · the packed `tree_inventory` · zeros
 ///     other pages     nodes and values (`page_format.hpp`)
 ///
 /// An encrypted file has format 2. A root is ciphertext from the count of pages on, and a root or map ends with its seal.
+/// While pages are detached, the formats are 3 and 4, because earlier releases would take their ranges for empty.
 ///
 /// A checkpoint writes pages that no root means, then one root, and when that is durable the other. Only then are pages
 /// of the checkpoint before used again. So whichever root can be read is right; where both can, the later generation.
 #pragma once
 
 #include <phantomdb/base/error.hpp>
+#include <phantomdb/codec/archive.hpp>
 #include <phantomdb/codec/crc32c.hpp>
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/page_format.hpp>
 #include <phantomdb/storage/btree/space_map.hpp>
+#include <phantomdb/storage/btree/tree_inventory.hpp>
 #include <phantomdb/storage/write_batch.hpp>
 
 #include <array>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <string_view>
 
 namespace phantomdb::storage {
 
+struct stored_map {
+    page_bits used;
+    std::optional<tree_inventory> inventory;
+};
+
 struct btree_root {
     static constexpr std::string_view magic = "PhantomB";
-    static constexpr std::uint32_t format = 1, sealed_format = 2;
+    static constexpr std::uint32_t format = 1, sealed_format = 2, detached_format_offset = 2;
 
     std::uint32_t pages = first_tree_page;  ///< of the file
     std::uint64_t generation = 1;
@@ -42,11 +52,13 @@ struct btree_root {
     std::uint64_t root = 0;
     page_run map{};
     std::uint32_t map_checksum = 0;
+    bool has_detached_pages = false;
 
     /// The page that keeps this root.
     std::string sealed(std::uint32_t page_bytes, env::sealing const& sealing = {}) const {
         std::string rest;
-        codec::append_fixed(rest, sealing ? sealed_format : format);
+        codec::append_fixed(rest,
+                            (sealing ? sealed_format : format) + (has_detached_pages ? detached_format_offset : 0));
         codec::append_fixed(rest, page_bytes);
         codec::append_fixed(rest, pages);
         codec::append_fixed(rest, generation);
@@ -81,6 +93,8 @@ struct btree_root {
         std::uint32_t written_page_bytes = 0;
         take(written_format);
         take(written_page_bytes);
+        into.has_detached_pages = written_format > sealed_format;
+        if (into.has_detached_pages) written_format -= detached_format_offset;
         if (sealing && written_format == format) return reading::bad;
         if (written_format != (sealing ? sealed_format : format) || written_page_bytes != page_bytes)
             return reading::unknown_format;
@@ -130,7 +144,7 @@ struct btree_root {
                                                   "\" is damaged: neither of its roots, in pages 0 and 1 at "
                                                   "offsets 0 and " +
                                                   std::to_string(page_bytes) + ", can be read")
-                .with_hint("Restore the directory from a backup.");
+                .with_hint(restore_hint);
         }
         same = first && second && roots[0].generation == roots[1].generation;
         slot = first && (!second || roots[0].generation >= roots[1].generation) ? 0 : 1;
@@ -138,19 +152,28 @@ struct btree_root {
     }
 
     /// The map of what is in use as of this root. Throws data_corrupted.
-    page_bits read_map(page_file& file, std::uint32_t page_bytes) const {
-        page_bits bits;
+    stored_map read_map(page_file& file, std::uint32_t page_bytes) const {
+        stored_map stored;
+        page_bits& bits = stored.used;
         bits.set(0, first_tree_page);
-        if (map.count == 0) return bits;
+        if (map.count == 0) return stored;
         std::string bytes(std::size_t{map.count} * page_bytes, '\0');
         std::uint64_t const offset = std::uint64_t{map.first} * page_bytes;
         if (file.read(offset, bytes) < bytes.size() || codec::crc32c(bytes) != map_checksum ||
             (file.sealing() && !file.sealing().unseal({env::unit_address::space_map, generation}, bytes))) {
-            throw damaged_page(file.path(), map.first, page_bytes, "the map of the pages in use can't be read");
+            throw damaged_page(file.path(), map.first, page_bytes, "the map of the pages in use can't be read")
+                .with_hint(restore_hint);
         }
         bits.words().resize((std::size_t{pages} + 63) / 64);
         std::memcpy(bits.words().data(), bytes.data(), bits.words().size() * 8);
-        return bits;
+        std::string_view rest(bytes.data(), bytes.size() - file.sealing().overhead_bytes());
+        rest.remove_prefix(std::min(rest.size(), bits.words().size() * 8));
+        if (std::uint32_t const length = rest.size() < 4 ? 0 : codec::load_fixed<std::uint32_t>(rest.data()))
+            stored.inventory.emplace(codec::unpack<tree_inventory>(rest.substr(4, length))).update_lost();
+        if (has_detached_pages != (stored.inventory && !stored.inventory->detached.empty()))
+            throw damaged_page(file.path(), map.first, page_bytes, "the map contradicts the root")
+                .with_hint(restore_hint);
+        return stored;
     }
 
 private:

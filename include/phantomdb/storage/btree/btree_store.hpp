@@ -10,9 +10,11 @@
 /// 4. Opening reads the root and the map. There is no log and no undo: what was applied since comes from the commit log.
 #pragma once
 
+#include <phantomdb/storage/btree/btree_opening.hpp>
 #include <phantomdb/storage/btree/btree_root.hpp>
 #include <phantomdb/storage/btree/btree_verifier.hpp>
 #include <phantomdb/storage/btree/cached_pages.hpp>
+#include <phantomdb/storage/btree/checked_writer.hpp>
 #include <phantomdb/storage/btree/far_pages.hpp>
 #include <phantomdb/storage/btree/page_file.hpp>
 #include <phantomdb/storage/btree/versioned_tree.hpp>
@@ -40,8 +42,8 @@ class btree_store {
     using tree_type = versioned_tree<pages_type>;
 
 public:
-    using snapshot_type = basic_snapshot<pages_type>;
-    using cursor_type = basic_cursor<pages_type>;
+    using snapshot_type = checked_snapshot<pages_type>;
+    using cursor_type = checked_cursor<pages_type>;
     static constexpr std::string_view file_name = "btree";
 
     /// A store in memory. Nothing of it is durable, and it has no limit.
@@ -56,7 +58,7 @@ public:
     btree_store& operator=(btree_store const&) = delete;
 
     /// O(changes × log n). Where memory runs out, nothing of the batch is applied and 53200 is thrown; where a page that has
-    /// to be changed can't be read, data_corrupted or io_error.
+    /// to be changed can't be read, io_error. A damaged page is detached (`checked_writer.hpp`).
     void apply(write_batch const& batch, lsn_type lsn) {
         add(batch, lsn);
         publish(lsn);
@@ -65,11 +67,12 @@ public:
     /// `apply` in two steps, so that a group of batches becomes visible in one: each is added, the last one published. Where
     /// one throws, everything since the last publication is taken back.
     void add(write_batch const& batch, lsn_type lsn) {
-        change([&] {
-            batch.for_each([&](std::string_view key, std::string_view value) { tree_.put(key, value, lsn); },
-                           [&](std::string_view key) { tree_.erase(key); },
-                           [&](std::string_view from, std::string_view to) { tree_.erase_span(from, to); });
-        });
+        auto const write = [&](auto&& target) {
+            batch.for_each([&](std::string_view key, std::string_view value) { target.put(key, value, lsn); },
+                           [&](std::string_view key) { target.erase(key); },
+                           [&](std::string_view from, std::string_view to) { target.erase_span(from, to); });
+        };
+        change([&] { file_ == nullptr ? write(tree_) : write(writer()); });
     }
     void publish(lsn_type lsn) {
         std::lock_guard const hold(writer_);
@@ -84,6 +87,9 @@ public:
         free_pages_.store(tree_.pages().space().free_pages(), std::memory_order_relaxed);
     }
 
+    /// Returns whether the file was already damaged when this opening made its first inventory.
+    bool has_guessed_objects() const { return has_guessed_objects_; }
+
     /// Takes back what was added and not published.
     void discard() noexcept {
         std::lock_guard const hold(writer_);
@@ -91,7 +97,7 @@ public:
     }
 
     lsn_type applied() const { return tree_.snapshot().lsn(); }
-    snapshot_type snapshot() const { return tree_.snapshot(); }
+    snapshot_type snapshot() const { return snapshot_type(tree_.snapshot().release()); }
     std::uint64_t memory_bytes() const { return memory_bytes_.load(std::memory_order_relaxed); }
 
     /// See `persistent_store`. In memory it does nothing.
@@ -151,7 +157,10 @@ public:
     bool move_to_front(std::uint64_t most_bytes, AsWriter&& as_writer) {
         if (file_ == nullptr) return false;
         std::optional<std::uint32_t> const first = first_to_move(most_bytes);
-        return first && copy_pages_from(*first, as_writer);
+        bool has_moved = false;
+        // A damaged page cannot move, so the file keeps its size until that page is freed.
+        if (first) avoids_damage([&] { has_moved = copy_pages_from(*first, as_writer); });
+        return has_moved;
     }
 
     /// Copies all pages and values, so that the next checkpoint has written all of the file again. See `move_to_front`.
@@ -234,7 +243,7 @@ private:
     /// A root, and the version that it means.
     struct held_root {
         btree_root root;
-        snapshot_type version;
+        basic_snapshot<pages_type> version;
     };
     /// A checkpoint on its way.
     struct plan : held_root {
@@ -243,8 +252,10 @@ private:
     struct opened {
         std::unique_ptr<page_file> file;
         btree_root root;
-        page_bits used;
+        opened_map map;
     };
+
+    checked_writer<pages_type> writer() { return {tree_, options_.has_object_keys}; }
 
     [[noreturn]] static void throw_out_of_memory() {
         throw error(errc::out_of_memory, "out of memory")
@@ -276,7 +287,7 @@ private:
         std::uint32_t slot = 0;
         bool same = false;
         made.root = btree_root::find(*made.file, PageBytes, slot, same);
-        made.used = made.root.read_map(*made.file, PageBytes);
+        made.map = open_map(*made.file, PageBytes, made.root);
         if (!same) {
             // Goes on as the checkpoint would have that was interrupted.
             made.file->sync();
@@ -302,14 +313,36 @@ private:
         : file_(std::move(from.file)),
           options_(options),
           background_bytes_per_second_(options.background_bytes_per_second),
-          tree_(*file_, share_of_cache(options.cache_bytes, options.cache_share), std::move(from.used),
+          tree_(*file_, share_of_cache(options.cache_bytes, options.cache_share), std::move(from.map.used),
                 from.root.pages) {
-        tree_.adopt(from.root.root, from.root.version, from.root.lsn, from.root.keys);
+        tree_inventory inventory = from.map.inventory.value_or(tree_inventory());
+        bool const is_empty = from.root.root == 0 && inventory.detached.empty();
+        if (is_empty || !options.has_object_keys)
+            inventory.objects.assign(0, object_set::end_id, !options.has_object_keys);
+        tree_.adopt(from.root.root, from.root.version, from.root.lsn, from.root.keys, std::move(inventory));
         durable_ = {from.root, tree_.snapshot()};
         durable_lsn_ = from.root.lsn;
+        if (options.has_object_keys && !from.map.inventory && !is_empty)
+            has_guessed_objects_ = !writer().find_objects();
+        if (from.map.is_rebuilt) tree_.edit_inventory().has_leaked_pages = from.map.has_leaked_pages;
+        if (tree_.is_dirty()) tree_.publish(from.root.lsn);
+        attach_readable_pages();
         memory_bytes_ = tree_.memory_bytes();
         file_pages_ = tree_.pages().space().pages();
         free_pages_ = tree_.pages().space().free_pages();
+    }
+
+    /// A fault of the memory or the controller may be gone after a restart.
+    void attach_readable_pages() {
+        for (std::size_t i = tree_.inventory().detached.size(); i-- > 0;) {
+            detached_subtree const subtree = tree_.inventory().detached[i];
+            if (tree_.inventory().can_attach(i) && avoids_damage([&] { change([&] { writer().attach_again(i); }); })) {
+                tree_.publish(applied());
+            } else {
+                damage_log::report({file_->path(), std::uint64_t{page_of(subtree.word)} * PageBytes,
+                                    btree_verifier::detached_finding});
+            }
+        }
     }
 
     /// Notes the current version and what is in use for it. False where it is durable already.
@@ -328,14 +361,21 @@ private:
     }
     void plan_root(plan& made) {
         auto& pages = tree_.pages();
+        auto const& version = *made.version.version();
+        std::string const packed = codec::pack(*version.inventory);
+        std::string inventory;
+        codec::append_fixed(inventory, static_cast<std::uint32_t>(packed.size()));
+        inventory += packed;
         std::uint32_t count = 1;
-        while (map_bytes(std::uint64_t{pages.space().pages()} + count) > std::uint64_t{count} * PageBytes) ++count;
+        while (map_bytes(std::uint64_t{pages.space().pages()} + count) + inventory.size() >
+               std::uint64_t{count} * PageBytes)
+            ++count;
         made.root.map = pages.take_run(count);
         page_bits used = pages.used_by_published([&](auto&& visit) { tree_.for_each_kept(visit); });
         used.clear(durable_.root.map.first, durable_.root.map.count);
         for (plan const& other : doubtful_) used.clear(other.root.map.first, other.root.map.count);
         used.set(made.root.map.first, made.root.map.count);
-        auto const& version = *made.version.version();
+        made.root.has_detached_pages = version.has_lost_keys();
         made.root.pages = pages.space().pages();
         made.root.generation = next_generation_ = std::max(next_generation_, durable_.root.generation) + 1;
         made.root.lsn = version.lsn;
@@ -344,6 +384,7 @@ private:
         made.root.root = version.root;
         made.map.assign(std::size_t{count} * PageBytes, '\0');
         std::memcpy(made.map.data(), used.words().data(), used.words().size() * 8);
+        made.map.replace((std::size_t{made.root.pages} + 63) / 64 * 8, inventory.size(), inventory);
         if (file_->sealing()) file_->sealing().seal({env::unit_address::space_map, made.root.generation}, made.map);
         made.root.map_checksum = codec::crc32c(made.map);
     }
@@ -438,6 +479,7 @@ private:
     tree_type tree_;
     held_root durable_;  // after the tree: goes before it
     std::vector<plan> doubtful_;
+    bool has_guessed_objects_ = false;
     std::uint64_t next_generation_ = 0;
     std::uint64_t next_slot_ = 0;  // which root to write first: not the one that may be the only good one
     std::atomic<lsn_type> durable_lsn_{0};

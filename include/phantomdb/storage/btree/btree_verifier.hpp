@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,34 +20,50 @@ namespace phantomdb::storage {
 /// Reads the file itself, past every cache. What the root means must not be overwritten meanwhile. Used once.
 class btree_verifier {
 public:
+    static constexpr char const* detached_finding = "the page is damaged, and was detached from the tree";
+
     btree_verifier(page_file& file, std::size_t page_bytes, btree_root const& root, verification const& to)
         : file_(file), page_bytes_(page_bytes), root_(root), to_(to) {}
 
     /// Throws io_error where the file can't be read at all.
     void run() {
-        page_bits in_use;
+        stored_map map;
         try {
-            in_use = root_.read_map(file_, static_cast<std::uint32_t>(page_bytes_));
+            map = root_.read_map(file_, static_cast<std::uint32_t>(page_bytes_));
         } catch (error const& e) {
             if (e.code != errc::data_corrupted) throw;
             report(root_.map.first, e.message);
             return;
         }
+        page_bits const& in_use = map.used;
+        tree_inventory const inventory = map.inventory.value_or(tree_inventory());
+        for (detached_subtree const& subtree : inventory.detached) report(page_of(subtree.word), detached_finding);
+        bool const has_other_pages = inventory.has_leaked_pages || !inventory.detached.empty();
         for (std::uint32_t page = 0; page < root_.pages; ++page) total_ += in_use.test(page) ? 1 : 0;
-        reach(0, first_tree_page);
-        if (root_.map.count > 0) reach(root_.map.first, root_.map.count);
-        std::uint64_t const keys = root_.root == 0 ? 0 : visit(root_.root, any_level, {}, {}, false);
+        std::uint64_t const keys = visit_all();
         if (keys != root_.keys && !incomplete_) {
             report(0, "the root counts " + std::to_string(root_.keys) + " keys, but there are " + std::to_string(keys));
         }
         for (std::uint32_t page = 0; page < root_.pages && !incomplete_; ++page) {
-            if (in_use.test(page) == reached_.test(page)) continue;
+            if (in_use.test(page) == reached_.test(page) || (has_other_pages && in_use.test(page))) continue;
             report(page, reached_.test(page) ? "the map calls the page free, but it is used"
                                              : "the page is marked as used, but nothing points to it");
         }
     }
 
+    /// Can be called instead of `run`. Returns nothing if a page of the tree is unreadable.
+    std::optional<page_bits> find_used_pages() {
+        visit_all();
+        return incomplete_ ? std::nullopt : std::optional(reached_);
+    }
+
 private:
+    std::uint64_t visit_all() {
+        reach(0, first_tree_page);
+        if (root_.map.count > 0) reach(root_.map.first, root_.map.count);
+        return root_.root == 0 ? 0 : visit(root_.root, any_level, {}, {}, false);
+    }
+
     void report(std::uint32_t page, std::string what) {
         if (to_.on_finding) to_.on_finding({file_.path(), std::uint64_t{page} * page_bytes_, std::move(what)});
     }

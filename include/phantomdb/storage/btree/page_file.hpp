@@ -5,6 +5,7 @@
 #include <phantomdb/base/error.hpp>
 #include <phantomdb/env/environment.hpp>
 #include <phantomdb/env/sealer.hpp>
+#include <phantomdb/storage/damage.hpp>
 
 #include <atomic>
 #include <chrono>
@@ -34,7 +35,7 @@ public:
     env::sealing const& sealing() const { return sealing_; }
 
     std::size_t read(std::uint64_t offset, std::span<char> into) {
-        std::size_t const size = do_read(offset, into);
+        std::size_t const size = read_or_report(path_, offset, [&] { return do_read(offset, into); });
         read_bytes.fetch_add(size, std::memory_order_relaxed);
         return size;
     }

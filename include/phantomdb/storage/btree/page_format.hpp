@@ -18,6 +18,7 @@
 #include <phantomdb/env/sealer.hpp>
 #include <phantomdb/storage/btree/frame.hpp>
 #include <phantomdb/storage/btree/tree_cursor.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/tree_node.hpp>
 
 #include <bit>
@@ -145,11 +146,13 @@ inline std::string_view fault_of_page(char* bytes, std::uint64_t word, unsigned 
     return {};
 }
 
+/// Also reports the finding.
 inline error damaged_page(std::string const& path, std::uint32_t page, std::size_t page_bytes, std::string_view fault) {
+    damage_log::report({path, std::uint64_t{page} * page_bytes, std::string(fault)});
     return error(errc::data_corrupted, "file \"" + path + "\" is damaged: page " + std::to_string(page) +
                                            " at offset " + std::to_string(std::uint64_t{page} * page_bytes) + ": " +
                                            std::string(fault))
-        .with_hint("Restore the directory from a backup. Data in other pages can still be read.");
+        .with_hint(repair_hint);
 }
 
 }  // namespace phantomdb::storage

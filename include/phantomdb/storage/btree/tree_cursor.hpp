@@ -4,6 +4,7 @@
 /// they can be found again: so an open cursor costs a cache one page.
 #pragma once
 
+#include <phantomdb/base/error.hpp>
 #include <phantomdb/storage/btree/memory_pages.hpp>
 #include <phantomdb/storage/entry_run.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
@@ -13,6 +14,7 @@
 #include <array>
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -21,8 +23,11 @@ namespace phantomdb::storage {
 /// Levels that a tree has at most.
 inline constexpr unsigned max_tree_depth = 40;
 
+/// With `stop`, a cursor that meets a damaged page becomes invalid. Its owner must then call `take_damage`.
+enum class on_damage : std::uint8_t { raise, stop };
+
 /// Models `ordered_cursor`. O(log n) to seek, O(1) amortised to step. Does not keep the version alive.
-template <class Pages>
+template <class Pages, on_damage OnDamage = on_damage::raise>
 class basic_cursor {
 public:
     basic_cursor() = default;
@@ -51,13 +56,28 @@ public:
         if constexpr (has_directory) {
             if (version_ != 0 && pages_->directory() != nullptr) return seek_hashed(key);
         }
-        descend(key);
-        if (valid() && index_ == leaf_->count) step_leaf<true>();
+        reposition<true>(key);
     }
 
     void seek_before(std::string_view key) {
         lent_.clear();
-        if (key.empty()) {
+        reposition<false>(key);
+    }
+
+    /// Returns whether the last move has ended at a damaged page.
+    bool take_damage() { return has_met_damage_ && std::exchange(has_met_damage_, false); }
+    /// After a step has met damage, returns the key from which `reposition` continues that step.
+    template <bool Forward>
+    std::string bound_of_last_leaf() const {
+        return Forward ? std::string(leaf_->key(leaf_->count - 1u)) + '\0' : std::string(leaf_->key(0));
+    }
+    /// Does what `seek` or `seek_before` does, but the entries of the last chunk stay valid.
+    template <bool Forward>
+    void reposition(std::string_view key) {
+        if constexpr (Forward) {
+            descend(key);
+            if (valid() && index_ == leaf_->count) step_leaf<true>();
+        } else if (key.empty()) {
             depth_ = 0;
             is_path_known_ = true;
             if (root_ == 0) return;
@@ -222,6 +242,10 @@ private:
     void moving(Move&& move) {
         try {
             move();
+        } catch (error const& failure) {
+            depth_ = 0;
+            if (OnDamage == on_damage::raise || failure.code != errc::data_corrupted) throw;
+            has_met_damage_ = true;
         } catch (...) {
             depth_ = 0;
             throw;
@@ -287,6 +311,7 @@ private:
     void find_leaf() {
         if constexpr (has_directory) {
             if (!is_path_known_) descend(leaf_->key(0));
+            if (!valid()) return;
         }
         typename Pages::visitor visit(pages_);
         while (--depth_ > 0) {
@@ -344,7 +369,8 @@ private:
     tree_node const* leaf_ = nullptr;
     unsigned index_ = 0;
     unsigned depth_ = 0;
-    bool is_path_known_ = true;   // false: only the last step of `path_` is
+    bool is_path_known_ = true;  // false: only the last step of `path_` is
+    bool has_met_damage_ = false;
     unsigned leaves_passed_ = 0;  // It counts since the last seek.
     [[no_unique_address]] typename Pages::hold leaf_hold_;
     [[no_unique_address]] mutable typename Pages::holds lent_;  // of what was lent since the last call that moved

@@ -18,6 +18,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -42,6 +43,13 @@ public:
 
     std::uint64_t root = 0;  ///< the word of the root; 0: no keys
     std::uint64_t keys = 0;
+    std::shared_ptr<tree_inventory> inventory;
+
+    /// Copies the inventory if a published version shares it.
+    tree_inventory& edit_inventory() {
+        if (inventory.use_count() > 1) inventory = std::make_shared<tree_inventory>(*inventory);
+        return *inventory;
+    }
 
     Pages& pages() const { return pages_; }
     tree_versions<Pages>& versions() { return versions_; }
@@ -49,7 +57,7 @@ public:
 
     /// Makes the draft the current version, known as `lsn`, and begins the next one, which is equal. Where memory runs out, nothing has
     /// changed.
-    void publish(lsn_type lsn) { versions_.publish(pages_, root, keys, lsn); }
+    void publish(lsn_type lsn) { versions_.publish(pages_, root, keys, lsn, inventory); }
 
     /// Makes the draft equal to `earlier`, one of this tree's own. O(nodes changed since). Where memory runs out, nothing has changed;
     /// where nothing was published since `earlier`, it never does.
@@ -64,6 +72,7 @@ public:
         versions_.take_back(kept);
         root = earlier.version()->root;
         keys = earlier.version()->keys;
+        if (inventory != nullptr) inventory = earlier.version()->inventory;
     }
 
     /// Memory for what one change gives up: nodes on the path, their neighbours, and a value. Where earlier versions are empty it
@@ -137,12 +146,17 @@ public:
             return give_up(pages_.leaf_piece(word), sure ? pages_.birth(word, building()) : 0);
         }
         typename Pages::hold hold;
-        tree_node const& node = stay(word, hold);
+        tree_node const* readable = nullptr;
+        if (!avoids_damage([&] { readable = &stay(word, hold); })) {
+            edit_inventory().has_leaked_pages = true;
+            return give_up_below(word, 0, false);
+        }
+        tree_node const& node = *readable;
         for (unsigned i = 0; i < node.count; ++i) {
-            if (level == 0) {
+            if (node.level == 0) {
                 give_up_value(node, i);
             } else {
-                give_up_below(node.child(i), level - 1, (node.length(i) & tree_node::outside_flag) != 0);
+                give_up_below(node.child(i), node.level - 1u, (node.length(i) & tree_node::outside_flag) != 0);
             }
         }
         give_up_held(word, node, hold);

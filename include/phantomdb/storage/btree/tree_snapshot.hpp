@@ -2,12 +2,14 @@
 #pragma once
 
 #include <phantomdb/storage/btree/tree_cursor.hpp>
+#include <phantomdb/storage/btree/tree_inventory.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/version_ref.hpp>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -29,7 +31,10 @@ struct tree_version : version_header {
     std::uint64_t root = 0;  ///< the word of the root; 0: no keys
     std::uint64_t number = 0;
     std::uint64_t keys = 0;
-    std::vector<kept_piece> kept;  ///< the writer's
+    std::vector<kept_piece> kept;               ///< the writer's
+    std::shared_ptr<tree_inventory> inventory;  ///< A tree in memory has none.
+
+    bool has_lost_keys() const { return inventory != nullptr && !inventory->lost.empty(); }
 };
 
 /// Models `store_snapshot`. Taken, copied and dropped by any thread.
@@ -215,17 +220,21 @@ private:
         }
     }
 
+    /// A key on a damaged page gets the rank of the first one there.
     std::uint64_t rank(std::string_view key) const {
         if (version()->root == 0) return 0;
         typename Pages::visitor visit(version()->pages);
-        tree_node const* at = visit.go(version()->root);
         std::uint64_t below = 0;
-        while (at->level > 0) {
-            unsigned const i = at->child_index(key);
-            for (unsigned left = 0; left < i; ++left) below += at->keys_below(left);
-            at = visit.go(at->child(i), at->level - 1u);
-        }
-        return below + at->lower_bound(key).index;
+        avoids_damage([&] {
+            tree_node const* at = visit.go(version()->root);
+            while (at->level > 0) {
+                unsigned const i = at->child_index(key);
+                for (unsigned left = 0; left < i; ++left) below += at->keys_below(left);
+                at = visit.go(at->child(i), at->level - 1u);
+            }
+            below += at->lower_bound(key).index;
+        });
+        return below;
     }
 
     version_ref reference_;

@@ -46,7 +46,8 @@ public:
     void begin_at(std::uint64_t number) { building_ = number; }
 
     /// Makes the version being built the current one. Where memory runs out, nothing has changed.
-    void publish(Pages& pages, std::uint64_t root, std::uint64_t keys, lsn_type lsn) {
+    void publish(Pages& pages, std::uint64_t root, std::uint64_t keys, lsn_type lsn,
+                 std::shared_ptr<tree_inventory> const& inventory) {
         make_capacity(versions_, versions_.size() + 1);
         make_capacity(spare_, versions_.size() + spare_.size() + 1);  // so that none has to be freed
         auto made = take_version();
@@ -55,6 +56,7 @@ public:
         made->number = building_;
         made->lsn = lsn;
         made->keys = keys;
+        if (made->inventory != inventory) made->inventory = inventory;
         made->references.fetch_add(1,
                                    std::memory_order_relaxed);  // the tree's own, beside what `snapshot` may be undoing
         versions_.push_back(std::move(made));

@@ -33,8 +33,10 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <new>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -60,7 +62,8 @@ public:
     Pages const& pages() const { return draft_.pages(); }
 
     /// Becomes the tree that was published as version `number` and stored. Before anything else is done with it.
-    void adopt(std::uint64_t root, std::uint64_t number, lsn_type lsn, std::uint64_t keys) {
+    void adopt(std::uint64_t root, std::uint64_t number, lsn_type lsn, std::uint64_t keys, tree_inventory inventory) {
+        draft_.inventory = std::make_shared<tree_inventory>(std::move(inventory));
         draft_.versions().begin_at(number);
         draft_.root = root;
         draft_.keys = keys;
@@ -100,7 +103,7 @@ public:
         // The next key of a batch is often in the same leaf.
         tree_node::found place{};
         if (path_end_ == path_end::leaf_of_last_erase) place = path_.back().at->lower_bound(key);
-        if (!place.exact && !get(key)) return;
+        if (!place.exact && !contains(key)) return;
         draft_.reserve_for_change();
         dirty_ = true;
         path_end_ = path_end::unknown;
@@ -116,12 +119,11 @@ public:
     }
 
     /// Removes the keys in [from, to) from the version being built; empty `to`: to the end. Subtrees within the span go as
-    /// a whole: O(their pages), without a look at their keys.
+    /// a whole: O(their pages), without a look at their keys. Only the pages at both ends must be readable.
     void erase_span(std::string_view from, std::string_view to) {
         if (draft_.root == 0 || (!to.empty() && to <= from)) return;
         cursor_type at(&pages(), draft_.root);
-        at.seek(from);
-        if (!at.valid() || (!to.empty() && at.key() >= to)) return;
+        if (avoids_damage([&] { at.seek(from); }) && !is_below(at, to)) return;
         at = {};
         draft_.reserve_for_change();
         // Where what was born is found by walking through the tree, nothing in it may have been given up when memory runs out.
@@ -135,12 +137,32 @@ public:
         settle_root();
         if (draft_.root == 0) return;
         // What is left on both sides of the span may be thin.
-        descend(from);
-        shrink();
-        if (draft_.root != 0 && !to.empty()) {
-            descend(to);
-            shrink();
-        }
+        if (avoids_damage([&] { descend(from); })) shrink();
+        if (draft_.root != 0 && !to.empty() && avoids_damage([&] { descend(to); })) shrink();
+    }
+
+    /// Takes a page out of the tree without reading or freeing it. The arguments are those of its `probed_page`.
+    void detach(std::span<unsigned const> path, std::string_view from, std::string_view to) {
+        draft_.reserve_for_change();
+        dirty_ = true;
+        path_end_ = path_end::unknown;
+        draft_.forget_span(from, to);
+        pages().prepare(path.size());
+        if (path.empty()) draft_.root = draft_.keys = 0;
+        else detach_below(*draft_.own(draft_.root), path);
+        settle_root();
+    }
+    void free_detached(detached_subtree const& subtree) {
+        dirty_ = true;
+        draft_.give_up_below(subtree.word, 0, !subtree.is_single_page);
+    }
+
+    /// These three describe the version being built. Only an adopted tree has an inventory.
+    std::uint64_t root() const { return draft_.root; }
+    tree_inventory const& inventory() const { return *draft_.inventory; }
+    tree_inventory& edit_inventory() {
+        dirty_ = true;
+        return draft_.edit_inventory();
     }
 
     /// Copies the nodes on the way to `key`, and where `value` its value, if that lies outside: nothing changes but where they lie.
@@ -160,6 +182,14 @@ public:
     /// What the version being built has under `key`; borrowed until the next change.
     std::optional<stored_value> get(std::string_view key) const {
         return snapshot_type::find(&draft_.pages(), draft_.root, key);
+    }
+    /// Unlike `get`, this does not read an external value.
+    bool contains(std::string_view key) const {
+        if (draft_.root == 0) return false;
+        typename Pages::visitor visit(&draft_.pages());
+        tree_node const* at = visit.go(draft_.root);
+        while (at->level > 0) at = visit.go(at->child(at->child_index(key)), at->level - 1u);
+        return at->lower_bound(key).exact;
     }
     std::uint64_t size() const { return draft_.keys; }
 
@@ -367,10 +397,11 @@ private:
                 draft_.give_up_node(word, *node);
             } else if (node->used() >= Pages::node_bytes / 4 || parent.at->count < 2) {
                 break;
-            } else if (parent.index + 1u < parent.at->count) {
-                if (!join(*parent.at, parent.index)) break;
-            } else if (!join(*parent.at, parent.index - 1)) {
-                break;
+            } else {
+                unsigned const left = parent.index + 1u < parent.at->count ? parent.index : parent.index - 1;
+                bool is_joined = false;
+                avoids_damage([&] { is_joined = join(*parent.at, left); });
+                if (!is_joined) break;
             }
         }
         settle_root();
@@ -378,7 +409,8 @@ private:
 
     void settle_root() {
         while (draft_.root != 0) {
-            tree_node* const root = draft_.own(draft_.root);
+            tree_node* root = nullptr;
+            if (!avoids_damage([&] { root = draft_.own(draft_.root); })) return;
             if (root->count > 1 || (root->count == 1 && root->level == 0)) return;
             std::uint64_t const below = root->count == 0 ? 0 : root->child(0);
             draft_.give_up_node(draft_.root, *root);
@@ -423,27 +455,28 @@ private:
         unsigned const first = from.empty() ? 0 : at.child_index(from);
         unsigned last = at.count - 1u;
         if (!to.empty()) last = std::max(at.lower_bound(to).index, 1u) - 1;
-        auto const within = [&](unsigned i, std::string_view lower, std::string_view upper) {
-            pages().prepare_more();
-            std::uint64_t const gone = prune(*draft_.own_child(at, i), lower, upper);
-            removed += gone;
-            return gone;
-        };
-        if (first == last) {
-            within(first, from, to);
-            tidy(at, first);
-            return removed;
+        for (unsigned i = last + 1; i-- > first;) {
+            std::string_view const lower = i == first ? from : "", upper = i == last ? to : "";
+            if (lower.empty() && upper.empty()) {
+                removed += at.keys_below(i);
+                draft_.give_up_below(at.child(i), at.level - 1u, (at.length(i) & tree_node::outside_flag) != 0);
+                at.erase(i);
+            } else {
+                pages().prepare_more();
+                removed += prune(*draft_.own_child(at, i), lower, upper);
+                tidy(at, i);
+            }
         }
-        within(last, {}, to);
-        tidy(at, last);
-        for (unsigned i = last; i-- > first + 1;) {
-            removed += at.keys_below(i);
-            draft_.give_up_below(at.child(i), at.level - 1u, (at.length(i) & tree_node::outside_flag) != 0);
-            at.erase(i);
-        }
-        within(first, from, {});
-        tidy(at, first);
         return removed;
+    }
+
+    void detach_below(tree_node& at, std::span<unsigned const> path) {
+        if (path.size() > 1) {
+            detach_below(*draft_.own_child(at, path.front()), path.subspan(1));
+            return tidy(at, path.front());
+        }
+        draft_.keys -= at.keys_below(path.front());
+        at.erase(path.front());
     }
 
     /// After a change below child i: brings the counts up to date, or removes it where it is empty.

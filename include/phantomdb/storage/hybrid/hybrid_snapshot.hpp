@@ -7,12 +7,15 @@
 /// A snapshot that was made by `through` leaves all reads to a `routed_rows`.
 #pragma once
 
+#include <phantomdb/base/function_ref.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/entry_run.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/storage/routed_rows.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -32,20 +35,43 @@ struct elsewhere : snapshot_routing {
     std::optional<typename Hash::snapshot_type> hash;
 };
 
-/// Model of `ordered_cursor`.
+/// Keeps enough of the bounds of a scan to tell that a damaged range lies outside, and allocates nothing.
+class bound_prefixes {
+public:
+    bound_prefixes() = default;
+    bound_prefixes(std::string_view from, std::string_view to)
+        : from_size_(static_cast<std::uint8_t>(from.copy(from_.data(), most_bytes))),
+          to_size_(static_cast<std::uint8_t>(to.copy(to_.data(), most_bytes))) {}
+
+    bool exclude(damaged_range const& damage) const {
+        std::string_view const from(from_.data(), from_size_), to(to_.data(), to_size_);
+        bool const is_end_unknown = to_size_ == most_bytes && damage.from.starts_with(to);
+        return !damage.overlaps(from, is_end_unknown ? "" : to);
+    }
+
+private:
+    static constexpr std::size_t most_bytes = 15;
+    std::array<char, most_bytes> from_{}, to_{};
+    std::uint8_t from_size_ = 0, to_size_ = 0;
+};
+
+/// Model of `ordered_cursor`. At damage outside its bounds, it ends instead of throwing.
 template <class Main, class Lsm, class Hash>
 class hybrid_cursor {
 public:
     using elsewhere_type = elsewhere<Lsm, Hash>;
 
     hybrid_cursor() = default;
-    hybrid_cursor(typename Main::cursor_type main, elsewhere_type const* others)
-        : main_(std::move(main)), others_(others) {}
+    hybrid_cursor(typename Main::cursor_type main, elsewhere_type const* others, bound_prefixes const& bounds)
+        : main_(std::move(main)), others_(others), bounds_(bounds) {}
     hybrid_cursor(elsewhere_type const& others, std::string_view from, std::string_view to)
         : others_(&others), routed_(others.routed->cursor(from, to)), active_(engine::hybrid) {}
 
     bool valid() const {
-        return !behind_ && with_active([](auto const& cursor) { return cursor.valid(); });
+        return !behind_ && with_active([this](auto const& cursor) {
+            damaged_range const* const obstacle = obstacle_of(cursor);
+            return (obstacle == nullptr || !bounds_.exclude(*obstacle)) && cursor.valid();
+        });
     }
     std::string_view key() const {
         return with_active([](auto const& cursor) { return std::string_view(cursor.key()); });
@@ -180,6 +206,7 @@ private:
 
     bool in_interval() const {
         return with_active([&](auto const& cursor) {
+            if (damaged_range const* const obstacle = obstacle_of(cursor)) return obstacle->overlaps(lower_, upper_);
             if (!cursor.valid()) return false;
             std::string_view const key = cursor.key();
             return key >= lower_ && (upper_.empty() || key < upper_);
@@ -225,6 +252,7 @@ private:
 
     typename Main::cursor_type main_;
     elsewhere_type const* others_ = nullptr;
+    bound_prefixes bounds_;
     std::optional<typename Lsm::cursor_type> lsm_;
     std::optional<typename Hash::cursor_type> hash_;
     routed_cursor_ptr routed_;
@@ -255,7 +283,20 @@ public:
     cursor_type cursor(std::string_view from = {}, std::string_view to = {}) const {
         if (routed() != nullptr) [[unlikely]]
             return cursor_type(*others_, from, to);
-        return cursor_type(main_.cursor(), others_.get());
+        return cursor_type(main_.cursor(), others_.get(), {from, to});
+    }
+
+    /// Visits the keys of `object` that are on readable pages. Only `get` tells whether such a key is still live.
+    void for_each_surviving_key(std::uint32_t object, function_ref<void(std::string_view)> visit) const {
+        PHANTOMDB_ASSERT(routed() == nullptr);
+        auto const walk = [&](auto position) {
+            std::string const end = object_end(object);
+            position.skip_damage();
+            for (position.seek(object_prefix(object)); is_below(position, end); position.next()) visit(position.key());
+        };
+        engine const where = others_ == nullptr ? engine::btree : others_->known->where(object);
+        if (where == engine::lsm) walk(others_->lsm->cursor());
+        else walk(where == engine::hash ? others_->hash->cursor() : main_.cursor());
     }
 
     /// Returns null if the keys can only be read as rows.

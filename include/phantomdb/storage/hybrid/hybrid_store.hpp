@@ -50,7 +50,7 @@ public:
     template <class Environment>
         requires std::constructible_from<Main, Environment&, std::string const&, store_options const&>
     hybrid_store(Environment& environment, std::string const& directory, store_options const& options)
-        : main_(environment, env::join(directory, "btree"), options),
+        : main_(environment, env::join(directory, "btree"), options.with_object_keys()),
           lsm_(std::make_unique<Lsm>(environment, env::join(directory, "lsm"), options.of_side_engine())),
           hash_(std::make_unique<Hash>(environment, env::join(directory, "hash"), options.of_side_engine())),
           lsm_had_(lsm_->applied()),
@@ -60,6 +60,7 @@ public:
         };
         check_note(environment, directory);
         load_routes();
+        if constexpr (requires { main_.has_guessed_objects() && hash_->has_guessed_objects(); }) erase_foreign_ranges();
         compose(known_->empty() ? nullptr : std::make_shared<elsewhere<Lsm, Hash>>());
     }
 
@@ -263,7 +264,7 @@ public:
         with_engine(r->where, [&](auto& source) {
             auto const snapshot = source.snapshot();
             auto cursor = snapshot.cursor();
-            for (cursor.seek(from); cursor.valid() && (end.empty() || cursor.key() < end); cursor.next()) {
+            for (cursor.seek(from); is_below(cursor, end); cursor.next()) {
                 if (piece.size() == rows) {
                     next = cursor.key();
                     break;
@@ -311,9 +312,17 @@ private:
     void note(std::optional<lsn_type> lsm, std::optional<lsn_type> hash) {
         std::lock_guard const hold(note_mutex_);
         engine_positions now = noted_;
-        if (lsm) now.lsm = *lsm, now.lsm_generation = lsm_generation();
+        if (std::uint64_t const generation = lsm_generation(); lsm && (*lsm != noted_.lsm || generation != noted_copy_))
+            now.lsm = *lsm, now.lsm_generation = generation;
         if (hash) now.hash = *hash;
         if (now == noted_) return;
+        std::uint64_t copy = noted_copy_;
+        if constexpr (requires { lsm_->repeat_manifest(); }) {
+            if (now.lsm != noted_.lsm || now.lsm_generation != noted_.lsm_generation) {
+                lsm_->repeat_manifest();
+                copy = lsm_generation() == now.lsm_generation + 1 ? now.lsm_generation + 1 : 0;
+            }
+        }
         std::string bytes;
         codec::append_fixed(bytes, now.lsm);
         codec::append_fixed(bytes, now.lsm_generation);
@@ -321,6 +330,7 @@ private:
         codec::append_fixed(bytes, codec::crc32c(bytes));
         write_note_(bytes);
         noted_ = now;
+        noted_copy_ = copy;
     }
 
     template <class Environment>
@@ -345,8 +355,12 @@ private:
             bytes.size() == note_bytes && codec::load_fixed<std::uint32_t>(bytes.data() + note_bytes - 4) ==
                                               codec::crc32c(std::string_view(bytes).substr(0, note_bytes - 4));
         if (!sound) {
-            throw error(errc::data_corrupted, "file \"" + path + "\" is damaged")
-                .with_hint("Restore the directory from a backup.");
+            damage_log::report({path, 0, "its checksum is wrong"});
+            if constexpr (requires { lsm_->has_fallen_back(); }) {
+                // The file only guards against a fallback, and the next checkpoint writes it again.
+                if (!lsm_->has_fallen_back()) return;
+            }
+            throw error(errc::data_corrupted, "file \"" + path + "\" is damaged").with_hint(restore_hint);
         }
         noted_.lsm = codec::load_fixed<std::uint64_t>(bytes.data());
         noted_.lsm_generation = codec::load_fixed<std::uint64_t>(bytes.data() + 8);
@@ -354,7 +368,7 @@ private:
         if (lsm_had_ < noted_.lsm || lsm_generation() < noted_.lsm_generation || hash_had_ < noted_.hash) {
             throw error(errc::data_corrupted, "an engine in \"" + directory + "\" is older than what is known of it")
                 .with_detail("Its newest files are damaged or missing.")
-                .with_hint("Restore the directory from a backup.");
+                .with_hint(restore_hint);
         }
     }
 
@@ -409,6 +423,8 @@ private:
         std::uint32_t const object = object_of(from);
         if (from.starts_with(object_prefix(object)) &&
             (to.starts_with(object_prefix(object)) || to == object_end(object))) {
+            if (from == object_prefix(object) && to == object_end(object) && known_->where(object) == engine::lsm)
+                erase_lsm_gaps(object, made);
             return place(from, 1, made, [&](write_batch& part) { part.erase_span(from, to); });
         }
         for (std::size_t i = 0; i < (has_engines() ? made.size() : 1); ++i) made[i].erase_span(from, to);
@@ -462,7 +478,21 @@ private:
         if (before->moving_to && before->moving_to != engine::btree) empty(object, *before->moving_to, made);
         change_routes([&](routes& all) { all.erase(object); });
     }
-    static void empty(std::uint32_t object, engine where, parts& made) {
+    /// Erases the unused IDs between `object` and its neighbors in the LSM store. A damaged block that two tables share
+    /// covers those IDs too, and compaction drops it only once its whole range is erased.
+    void erase_lsm_gaps(std::uint32_t object, parts& made) const {
+        std::uint32_t previous = object, next = object;
+        for (route const& other : known_->all()) {
+            if (other.where != engine::lsm && other.moving_to != engine::lsm) continue;
+            if (other.object < object && (previous == object || other.object > previous)) previous = other.object;
+            if (other.object > object && (next == object || other.object < next)) next = other.object;
+        }
+        write_batch& part = made[static_cast<std::size_t>(engine::lsm)];
+        if (object - previous > 1) part.erase_span(object_end(previous), object_prefix(object));
+        if (next - object > 1) part.erase_span(object_end(object), object_prefix(next));
+    }
+    void empty(std::uint32_t object, engine where, parts& made) const {
+        if (where == engine::lsm) erase_lsm_gaps(object, made);
         made[static_cast<std::size_t>(where)].erase_span(object_prefix(object), object_end(object));
     }
 
@@ -473,13 +503,29 @@ private:
         known_ = std::move(changed);
     }
 
+    /// A tree that has guessed its objects counts those of other engines as damaged, and no statement could repair that.
+    void erase_foreign_ranges() {
+        if (!main_.has_guessed_objects() && !hash_->has_guessed_objects()) return;
+        write_batch in_main, in_hash;
+        std::string gap_begin;
+        for (route const& r : known_->all()) {
+            if (r.where != engine::btree && r.moving_to != engine::btree)
+                in_main.erase_span(object_prefix(r.object), object_end(r.object));
+            if (r.where == engine::hash || r.moving_to == engine::hash)
+                in_hash.erase_span(std::exchange(gap_begin, object_end(r.object)), object_prefix(r.object));
+        }
+        in_hash.erase_span(gap_begin, {});
+        if (main_.has_guessed_objects()) main_.apply(in_main, applied());
+        // An engine that is ahead may have objects whose records are still in the WAL.
+        if (hash_->has_guessed_objects() && hash_had_ <= applied()) hash_->apply(in_hash, hash_had_);
+    }
+
     void load_routes() {
         auto const snapshot = main_.snapshot();
         auto cursor = snapshot.cursor();
         std::string const end = object_end(codec::engine_records_id);
         auto found = std::make_shared<routes>();
-        for (cursor.seek(object_prefix(codec::engine_records_id)); cursor.valid() && cursor.key() < end;
-             cursor.next()) {
+        for (cursor.seek(object_prefix(codec::engine_records_id)); is_below(cursor, end); cursor.next()) {
             if (auto const object = codec::object_of_engine_record(cursor.key()))
                 found->set(decode_route(*object, cursor.value()));
             note_shape(cursor.key(), cursor.value());
@@ -521,6 +567,7 @@ private:
     std::function<void(std::string const&)> write_note_;
     std::mutex note_mutex_;
     engine_positions noted_;
+    std::uint64_t noted_copy_ = 0;  // This LSM generation only repeats the noted one.
     Main main_;
     std::unique_ptr<Lsm> lsm_;
     std::unique_ptr<Hash> hash_;

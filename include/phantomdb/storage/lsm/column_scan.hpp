@@ -96,7 +96,8 @@ private:
         std::optional<std::size_t> base;
         for (std::size_t i = sources_.size(); i-- > 0;) {
             source& candidate = sources_[i];
-            seek_live(candidate);
+            // The row cursor knows whether a damaged block matters to this scan.
+            if (!avoids_damage([&] { seek_live(candidate); })) return read_rows_until(request_.to);
             if (!candidate.valid() || !candidate.is_run()) continue;
             if (candidate.group() != nullptr) {
                 if (candidate.at().key >= start) continue;

@@ -21,8 +21,8 @@
 
 namespace phantomdb::storage::lsm {
 
-/// Model of `ordered_cursor`. O(log sources) a step. Whatever moves it throws data_corrupted, io_error where a block
-/// cannot be read; it is not valid then.
+/// Model of `ordered_cursor`. O(log sources) a step. It stops in front of a damaged block, as `damaged_range` describes.
+/// A move throws io_error if the disk fails, and the cursor is not valid then.
 template <env::environment Environment>
 class lsm_cursor {
 public:
@@ -47,7 +47,7 @@ public:
     void seek(std::string_view key) {
         begin();
         forget();
-        for (source& s : sources_) s.seek(key);
+        for (source& s : sources_) move<true>(s, key, [&] { s.seek(key); });
         forward_ = true;
         build<true>();
         settle<true>();
@@ -55,7 +55,7 @@ public:
     void seek_before(std::string_view key) {
         begin();
         forget();
-        for (source& s : sources_) s.seek_before(key);
+        for (source& s : sources_) move<false>(s, key, [&] { s.seek_before(key); });
         forward_ = false;
         build<false>();
         settle<false>();
@@ -72,7 +72,14 @@ public:
         pass<false>();
         settle<false>();
     }
-    bool valid() const { return valid_; }
+    /// From now on, the cursor passes over damaged blocks. It may then show keys that those had replaced or deleted.
+    void skip_damage() { skips_damage_ = true; }
+    damaged_range const* obstacle() const { return valid_ ? nullptr : nearest_damage_.get(); }
+    bool valid() const {
+        if (obstacle() != nullptr) [[unlikely]]
+            obstacle()->raise();
+        return valid_;
+    }
     std::string_view key() const { return top().at().key; }
     std::string_view value() const { return top().at().value; }
     lsn_type lsn() const { return top().at().lsn; }
@@ -107,6 +114,54 @@ private:
     void forget() {
         heap_.clear();
         valid_ = false;
+        nearest_damage_.reset();
+    }
+
+    /// Runs `step`, which moves `target`. If it is a seek, `bound` is its key.
+    template <bool Forward, class Step>
+    void move(source& target, std::string_view bound, Step const& step) {
+        try {
+            step();
+        } catch (file_damage const& failure) {
+            note_damage<Forward>(target, std::string(bound), failure);
+        }
+    }
+    /// Moves a source past damaged keys that a later span has erased. At any other damage, the source stays invalid.
+    template <bool Forward>
+    [[gnu::noinline]] void note_damage(source& target, std::string bound, error cause) {
+        std::vector<byte_pin>* const lent = lending_ ? &lent_ : nullptr;
+        for (;;) {
+            damaged_range damage = target.damaged_block(cause);
+            if (Forward) damage.from = std::max(damage.from, bound);
+            else if (!bound.empty()) damage.to = std::min(damage.to, bound);
+            if (skips_damage_) {
+                bound = Forward ? damage.to : damage.from;
+            } else if (erased_span const* const span = erasure_at_edge<Forward>(damage, target.highest())) {
+                bound = Forward ? span->to : span->from;
+            } else {
+                if (nearest_damage_ == nullptr ||
+                    (Forward ? damage.from < nearest_damage_->from : damage.to > nearest_damage_->to))
+                    nearest_damage_ = std::make_shared<damaged_range const>(std::move(damage));
+                return;
+            }
+            if (bound.empty()) return;
+            try {
+                return Forward ? target.seek(bound, lent) : target.seek_before(bound, lent);
+            } catch (file_damage const& failure) {
+                cause = failure;
+            }
+        }
+    }
+    template <bool Forward>
+    erased_span const* erasure_at_edge(damaged_range const& damage, lsn_type written) const {
+        for (span_set const* set : spans_) {
+            for (erased_span const& span : set->spans()) {
+                bool const has_edge = Forward ? span.covers(damage.from)
+                                              : span.from < damage.to && (span.to.empty() || damage.to <= span.to);
+                if (has_edge && span.lsn > written) return &span;
+            }
+        }
+        return nullptr;
     }
 
     void begin() {
@@ -158,11 +213,13 @@ private:
     void move_top() {
         ++passed_;
         losing_guard guard{*this};
-        if constexpr (Forward) {
-            top().next(lending_ ? &lent_ : nullptr);
-        } else {
-            top().prev(lending_ ? &lent_ : nullptr);
-        }
+        move<Forward>(top(), {}, [&] {
+            if constexpr (Forward) {
+                top().next(lending_ ? &lent_ : nullptr);
+            } else {
+                top().prev(lending_ ? &lent_ : nullptr);
+            }
+        });
         guard.moved = true;
         top_moved<Forward>();
     }
@@ -197,6 +254,9 @@ private:
         while (!heap_.empty() && !gave_up()) {
             entry const& e = top().at();
             if (!end_.empty() && e.key >= end_) return;
+            if (nearest_damage_ != nullptr && (Forward ? e.key >= nearest_damage_->from : e.key < nearest_damage_->to))
+                [[unlikely]]
+                return;
             if (!spans_.empty()) {
                 erased_span const* const span = covering(e);
                 if (span != nullptr) {
@@ -234,9 +294,9 @@ private:
         if (bound.empty()) {
             top().finish(lent);
         } else if constexpr (Forward) {
-            top().seek(bound, lent);
+            move<true>(top(), bound, [&] { top().seek(bound, lent); });
         } else {
-            top().seek_before(bound, lent);
+            move<false>(top(), bound, [&] { top().seek_before(bound, lent); });
         }
         guard.moved = true;
         top_moved<Forward>();
@@ -268,6 +328,8 @@ private:
     template <bool Forward>
     std::size_t chunk(std::span<slice> out, std::string_view bound) {
         begin();
+        if (obstacle() != nullptr) [[unlikely]]
+            obstacle()->require_outside(Forward ? "" : bound, Forward ? bound : "");
         turn<Forward>();
         lending_ = true;
         struct end_lending {
@@ -295,7 +357,7 @@ private:
     /// Takes what follows in the top's block below the runner-up's key and `to`. False: nothing, and nothing moved.
     bool take_block(std::span<slice> out, std::size_t& n, std::string_view to) {
         source& s = top();
-        if (!spans_.empty() || !s.is_run()) return false;
+        if (!spans_.empty() || !s.is_run() || nearest_damage_ != nullptr) return false;
         block const& in = s.current_block();
         std::uint32_t at = s.place() + 1;
         if (at >= in.count()) return false;
@@ -315,7 +377,7 @@ private:
         }
         passed_ += at - begin + 1;
         losing_guard guard{*this};
-        s.move_to(at, &lent_);
+        move<true>(s, {}, [&] { s.move_to(at, &lent_); });
         guard.moved = true;
         top_moved<true>();
         return true;
@@ -328,7 +390,9 @@ private:
     bool forward_ = true;
     bool valid_ = false;
     bool lending_ = false;
-    std::vector<byte_pin> lent_;  // blocks whose bytes the last chunk gave out
+    bool skips_damage_ = false;
+    std::shared_ptr<damaged_range const> nearest_damage_;  // No key in it or beyond it may be shown.
+    std::vector<byte_pin> lent_;                           // blocks whose bytes the last chunk gave out
     std::string passed_key_;
     std::uint64_t passed_ = 0, jumps_ = 0, most_steps_ = ~std::uint64_t{0};
     std::string_view end_;

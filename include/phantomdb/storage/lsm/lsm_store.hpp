@@ -13,6 +13,7 @@
 #pragma once
 
 #include <phantomdb/storage/cache_share.hpp>
+#include <phantomdb/storage/lsm/blocked_merge.hpp>
 #include <phantomdb/storage/lsm/merge.hpp>
 #include <phantomdb/storage/lsm/snapshot.hpp>
 #include <phantomdb/storage/lsm/store_directory.hpp>
@@ -126,12 +127,19 @@ public:
     /// Which of its states on the disk this is: what opening it again goes on with has at least the same, or is an older one.
     std::uint64_t generation() const { return files_.generation(); }
 
+    /// Returns whether the newest manifest was damaged when the store was opened.
+    bool has_fallen_back() const { return files_.has_fallen_back(); }
+    /// Afterwards, damage to one manifest cannot take the store below the generation that it had before the call.
+    void repeat_manifest() {
+        files_.install([](auto&) {}, [](auto const&) {});
+    }
+
     bool maintain() {
         files_.check();
         if (buries_much()) freeze_active();
         if (!flush_one() && !files_.remove_unneeded() && !merge_piece()) files_.release_last();
         auto const now = state();
-        return !now->frozen.empty() || lsm::choose_merge<Environment>(now->runs) || files_.has_removable();
+        return !now->frozen.empty() || next_merge(now->runs) || files_.has_removable();
     }
 
     /// Merges all that was applied before the call into one run, without erased keys and replaced versions, however much that writes;
@@ -139,6 +147,7 @@ public:
     /// with `maintain`. Throws as `checkpoint` does.
     template <class Step>
     void merge_fully(Step&& step) {
+        set_blocked_merge(nullptr);
         checkpoint();
         auto const finish = [&] {
             do {
@@ -152,6 +161,7 @@ public:
     /// Replaces every run file and both manifests. `step` is as for `merge_fully`.
     template <class Step>
     void rewrite_all(Step&& step) {
+        set_blocked_merge(nullptr);
         {
             std::lock_guard const no_merge(merge_mutex_), no_flush(flush_mutex_);
             first_kept_file_ = files_.next_file();
@@ -159,8 +169,9 @@ public:
         while (has_files_to_rewrite(*state())) {
             step();
             merge_piece(true);
+            if (auto const blocked = blocked_merge_in(state()->runs)) throw error(blocked->cause());
         }
-        for (int manifests = 0; manifests < 2; ++manifests) files_.install([](auto&) {}, [](auto const&) {});
+        for (int manifests = 0; manifests < 2; ++manifests) repeat_manifest();
     }
 
     /// Makes later flushes and merges write the rows of `table` as column groups, or without a shape as rows. The store
@@ -350,11 +361,29 @@ private:
                                    [&](auto const& run) { return std::ranges::any_of(run->pieces(), is_old); });
     }
 
+    std::shared_ptr<lsm::blocked_merge<Environment> const> blocked_merge_in(
+        lsm::run_list<Environment> const& runs) const {
+        std::unique_lock hold(state_mutex_);
+        auto blocked = blocked_merge_;
+        hold.unlock();
+        return blocked != nullptr && blocked->still_holds(runs) ? blocked : nullptr;
+    }
+    void set_blocked_merge(std::shared_ptr<lsm::blocked_merge<Environment> const> blocked) {
+        std::lock_guard const hold(state_mutex_);
+        blocked_merge_ = std::move(blocked);
+    }
+    std::optional<lsm::merge_choice> next_merge(lsm::run_list<Environment> const& runs) const {
+        auto const blocked = blocked_merge_in(runs);
+        return blocked != nullptr ? blocked->choose_newer_runs(runs) : lsm::choose_merge<Environment>(runs);
+    }
+
     /// One step of a merge; false where there is nothing to merge. `whole`: also of one that is not worth it yet.
     bool merge_piece(bool whole = false) {
         std::lock_guard const hold(merge_mutex_);
         auto const now = state();
-        auto choice = lsm::choose_merge<Environment>(now->runs);
+        bool const is_blocked = blocked_merge_in(now->runs) != nullptr;
+        auto choice = next_merge(now->runs);
+        if (!choice && is_blocked) return false;
         if (!choice && whole) choice = lsm::merge_of_all<Environment>(now->runs);
         if (!choice && whole && has_files_to_rewrite(*now))
             choice = lsm::merge_choice{0, now->runs.size(), lsm::last_level, false, true};
@@ -364,9 +393,17 @@ private:
         lsn_type lowest = ~lsn_type{0};
         for (auto const& run : inputs) lowest = std::min(lowest, run->lowest());
         auto const style = choice->level == lsm::last_level ? lsm::last_style : lsm::upper_style;
-        auto step = lsm::merge_some<Environment>(
-            inputs, choice->oldest, piece_bytes(), [&] { return files_.make_writer(style, lowest); },
-            [&] { flush_one(); }, first_kept_file_);
+        span_set const erased = lsm::all_spans_of<Environment>(now->runs);
+        lsm::merge_step<Environment> step;
+        try {
+            step = lsm::merge_some<Environment>(
+                inputs, choice->oldest, is_blocked ? UINT64_MAX : piece_bytes(),
+                [&] { return files_.make_writer(style, lowest); }, [&] { flush_one(); }, first_kept_file_, &erased);
+        } catch (lsm::file_damage const& failure) {
+            set_blocked_merge(std::make_shared<lsm::blocked_merge<Environment> const>(now->runs, *choice, failure));
+            return true;
+        }
+        PHANTOMDB_ASSERT(step.finished || !is_blocked);
 
         std::vector<typename lsm::store_directory<Environment>::written> written;
         if (step.written != nullptr) written.push_back({std::move(step.written), {}});
@@ -457,6 +494,7 @@ private:
 
     mutable std::mutex state_mutex_;
     std::shared_ptr<lsm::store_state<Environment> const> state_;
+    std::shared_ptr<lsm::blocked_merge<Environment> const> blocked_merge_;
     lsn_type visible_ = 0;
 
     std::atomic<std::uint64_t> checkpoints_{0}, merges_{0}, first_kept_file_{0};

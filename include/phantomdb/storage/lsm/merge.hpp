@@ -126,7 +126,8 @@ std::optional<merge_choice> merge_of_all(run_list<Environment> const& runs) {
 template <env::environment Environment>
 class merge_input {
 public:
-    merge_input(sorted_run<Environment> const& run, std::string_view from) : run_(run), piece_(run.find_piece(from)) {
+    merge_input(sorted_run<Environment> const& run, std::string_view from, span_set const* erased = nullptr)
+        : run_(run), erased_(erased), piece_(run.find_piece(from)) {
         open(from);
     }
     bool valid() const { return reader_ && reader_->valid(); }
@@ -151,14 +152,15 @@ private:
         for (; piece_ < run_.keyed().size(); ++piece_) {
             auto const& piece = run_.keyed()[piece_];
             std::string_view const low = std::max<std::string_view>(from, piece.from);
-            reader_.emplace(*piece.file, low);
-            at_begin_ = low <= piece.file->properties().least;
+            reader_.emplace(*piece.file, low, erased_);
+            at_begin_ = reader_->valid() && (**reader_).key == piece.file->properties().least;
             if (reader_->valid()) return;
         }
         reader_.reset();
     }
 
     sorted_run<Environment> const& run_;
+    span_set const* erased_;
     std::size_t piece_;
     std::optional<run_reader<Environment>> reader_;
     bool at_begin_ = false;
@@ -175,9 +177,11 @@ struct merge_step {
 
 /// Merges `inputs` (newest first) up to some key. `make()` begins a file, `most_bytes` is about what it may have; `pause()` is
 /// called now and then. Throws as reading and writing do. Files with numbers below `first_kept` are always rewritten.
+/// `erased` has the spans of all runs of the store, for `run_reader`.
 template <env::environment Environment, class Make, class Pause>
 merge_step<Environment> merge_some(run_list<Environment> const& inputs, bool oldest, std::uint64_t most_bytes,
-                                   Make&& make, Pause&& pause, std::uint64_t first_kept = 0) {
+                                   Make&& make, Pause&& pause, std::uint64_t first_kept = 0,
+                                   span_set const* erased = nullptr) {
     std::string from;
     std::vector<erased_span> all_spans;
     for (auto const& run : inputs) {
@@ -186,7 +190,7 @@ merge_step<Environment> merge_some(run_list<Environment> const& inputs, bool old
     }
     span_set const spans = span_set::of(std::move(all_spans));
     std::vector<merge_input<Environment>> at;
-    for (auto const& run : inputs) at.emplace_back(*run, from);
+    for (auto const& run : inputs) at.emplace_back(*run, from, erased);
 
     auto const may_hand_on = [&](run_file<Environment> const& file, merge_input<Environment> const& own) {
         run_properties const& p = file.properties();

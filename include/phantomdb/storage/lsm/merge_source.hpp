@@ -47,8 +47,11 @@ public:
     void seek_before(std::string_view key, std::vector<byte_pin>* lent = nullptr) {
         if (run_ == nullptr) return show(visible_before(key.empty() ? table_->last() : table_->before(key)));
         piece_ = key.empty() ? run_->keyed().size() : run_->find_piece(key);
-        if (piece_ == run_->keyed().size()) return leave_piece_backwards(lent);
+        // No block is read that lies wholly beyond `key`, because it may be damaged.
+        if (piece_ == run_->keyed().size() || key <= piece().from || key <= file().properties().least)
+            return leave_piece_backwards(lent);
         block_ = index().find(key);  // there is one: the greatest key of the piece is not below
+        if (block_ > 0 && key.back() == '\0' && key.substr(0, key.size() - 1) == index().last(block_ - 1)) --block_;
         load(lent);
         place_ = held_.content->lower_bound(key);
         back(lent);
@@ -89,6 +92,11 @@ public:
             return std::string(next.index().last(group->first_block - 1)) + '\0';
         }
         return std::nullopt;
+    }
+
+    /// After a move has thrown `cause`, returns the keys of the block that it could not read.
+    damaged_range damaged_block(error const& cause) const {
+        return {std::max(file().block_begin(block_), piece().from), file().block_begin(block_ + 1), cause};
     }
 
     /// Of a run: to the entry `place` of the block, or behind the block.

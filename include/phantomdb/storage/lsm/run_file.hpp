@@ -127,6 +127,11 @@ public:
         return e;
     }
 
+    /// The keys of block `i` are in [block_begin(i), block_begin(i + 1)).
+    std::string block_begin(std::size_t i) const {
+        return i == 0 ? properties_.least : std::string(index_.last(i - 1)) + '\0';
+    }
+
     /// False: the filter says that `key` is not there.
     bool may_hold(std::string_view key) const { return filter_.may_hold(key_hash(key)); }
 
@@ -257,7 +262,8 @@ private:
         return unpack(stored, path_, record_.number, offset, sealing_);
     }
     void read(std::uint64_t offset, std::string& into) const {
-        if (file_.read_at(offset, into) != into.size()) throw damaged_file(path_, offset, "The file is cut short.");
+        if (read_or_report(path_, offset, [&] { return file_.read_at(offset, into); }) != into.size())
+            throw damaged_file(path_, offset, "The file is cut short.");
         read_bytes_.fetch_add(into.size(), std::memory_order_relaxed);
     }
     file_damage wrong(std::uint64_t offset, char const* what) const {

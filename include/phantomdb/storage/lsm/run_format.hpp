@@ -28,6 +28,7 @@
 #include <phantomdb/codec/varint.hpp>
 #include <phantomdb/env/sealer.hpp>
 #include <phantomdb/storage/block_codec.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/lsm/key_head.hpp>
 #include <phantomdb/storage/span_set.hpp>
 
@@ -77,10 +78,11 @@ struct file_damage : error {
           file(std::move(path)),
           offset(at) {
         detail = std::move(what);
-        hint = "Restore the directory from a backup.";
+        hint = repair_hint;
     }
 };
 inline file_damage damaged_file(std::string const& path, std::uint64_t offset, std::string what) {
+    damage_log::report({path, offset, what});
     return {path, offset, std::move(what)};
 }
 

@@ -3,6 +3,8 @@
 
 #include <phantomdb/storage/lsm/run_file.hpp>
 
+#include <algorithm>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,8 +16,9 @@ namespace phantomdb::storage::lsm {
 template <env::environment Environment>
 class run_reader {
 public:
-    /// From the first entry not below `from` on.
-    run_reader(run_file<Environment> const& file, std::string_view from) : file_(file), next_(file.index().find(from)) {
+    /// From the first entry not below `from` on. A damaged block is left out if later spans in `erased` cover its keys.
+    run_reader(run_file<Environment> const& file, std::string_view from, span_set const* erased = nullptr)
+        : file_(file), erased_(erased), from_(from), next_(file.index().find(from)) {
         fill();
         if (valid()) {
             at_ = blocks_[current_].lower_bound(from);
@@ -45,12 +48,31 @@ private:
         kept_ = blocks_.empty() ? block() : std::move(blocks_.back());
         blocks_.clear();
         current_ = 0;
-        std::size_t const last = file_.end_of_batch(next_);
-        if (last > next_) file_.read_blocks(next_, last, [&](block b) { blocks_.push_back(std::move(b)); });
-        next_ = last;
+        while (blocks_.empty() && next_ < file_.index().size()) {
+            try {
+                file_.read_blocks(next_, file_.end_of_batch(next_), [&](block b) {
+                    blocks_.push_back(std::move(b));
+                    ++next_;
+                });
+            } catch (file_damage const&) {
+                if (!is_erased(next_++)) throw;
+            }
+        }
+    }
+    bool is_erased(std::size_t number) const {
+        if (erased_ == nullptr) return false;
+        for (std::string key = std::max(file_.block_begin(number), from_); key <= file_.index().last(number);) {
+            erased_span const* const span = erased_->find(key);
+            if (span == nullptr || span->lsn <= file_.properties().highest) return false;
+            if (span->to.empty()) break;
+            key = span->to;
+        }
+        return true;
     }
 
     run_file<Environment> const& file_;
+    span_set const* erased_;
+    std::string from_;
     std::size_t next_;
     std::vector<block> blocks_;
     block kept_;  // what was lent last

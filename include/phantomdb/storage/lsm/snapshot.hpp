@@ -53,7 +53,11 @@ public:
     /// The same, with the entries that are kept for them until they are merged away. For statistics.
     key_count count_kept(std::string_view from, std::string_view to) const {
         if (!to.empty() && to <= from) return {};
-        return key_counter<Environment>(*state_, lsn_).count(from, to);
+        key_count count;
+        if (avoids_damage([&] { count = key_counter<Environment>(*state_, lsn_).count(from, to); })) return count;
+        for (auto const& run : state_->runs) count.kept += run->entries_between(from, to);
+        count.showing = count.kept;
+        return count;
     }
 
 private:

@@ -66,10 +66,15 @@ public:
         if (manifests.empty() && !runs.empty())
             throw damaged_file(env::join(directory_, numbered_name(manifest_prefix, 1)), 0,
                                "There are runs, but no list of them.");
-        bool const fell_back = !manifests.empty() && !open_one_of(manifests);
+        try {
+            has_fallen_back_ = !manifests.empty() && !open_one_of(manifests);
+        } catch (file_damage& failure) {
+            failure.hint = restore_hint;
+            throw;
+        }
         for (std::uint64_t const number : runs) current_.next_file = std::max(current_.next_file, number + 1);
         next_file_ = current_.next_file;
-        if (fell_back) return;  // what the damaged one names may be all somebody has
+        if (has_fallen_back_) return;  // what the damaged one names may be all somebody has
         try {
             install([](contents&) {}, [](auto const&) {});
         } catch (error const& e) {
@@ -85,6 +90,8 @@ public:
 
     manifest const& current() const { return current_; }  ///< while it is being opened
     run_list<Environment> const& opened_runs() const { return runs_; }
+
+    bool has_fallen_back() const { return has_fallen_back_; }
 
     disk_health& health() { return health_; }
     disk_health const& health() const { return health_; }
@@ -206,7 +213,10 @@ public:
             for (auto const& run : runs_) {
                 for (piece_type const& piece : run->pieces()) files.push_back(piece.file);
             }
-            for (unneeded const& u : unneeded_) files.push_back(u.file);
+            // The previous manifest may still name a replaced file. Any other only waits for its readers.
+            for (unneeded const& u : unneeded_) {
+                if (u.since == newest_number_) files.push_back(u.file);
+            }
         }
         std::uint64_t done = 0, total = 0;
         for (auto const& file : files) total += file->record().bytes;
@@ -334,6 +344,7 @@ private:
     std::vector<std::uint64_t> manifests_;  // that there are, newest first
     std::vector<unneeded> unneeded_;
     std::uint64_t manifest_bytes_ = 0;
+    bool has_fallen_back_ = false;
 };
 
 }  // namespace phantomdb::storage::lsm
