@@ -92,6 +92,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: phantomdb_damage_findings{job="phantomdb", instance="db1"}
+        values: 0 0 2 2
+    alert_rule_test:
+      - {alertname: PhantomDBDataDamaged, eval_time: 1m, exp_alerts: []}
+      - alertname: PhantomDBDataDamaged
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: phantomdb, instance: db1}
+            exp_annotations:
+              summary: db1 has found damage in its data
+              description: Repair what phantomdb_check() lists, and check the disk.
+
+  - interval: 1m
+    input_series:
       - series: phantomdb_background_failures{job="phantomdb", instance="db1", task="checkpoint"}
         values: 0+0x4 1+30x4
     alert_rule_test:

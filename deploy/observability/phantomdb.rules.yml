@@ -91,6 +91,13 @@ groups:
           summary: "{{ $labels.instance }} has a clock that is over a second off the cluster's median"
           description: Synchronize that node's clock. It uses the other nodes' time meanwhile.
 
+      - alert: PhantomDBDataDamaged
+        expr: phantomdb_damage_findings > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has found damage in its data"
+          description: Repair what phantomdb_check() lists, and check the disk.
+
       - alert: PhantomDBWritesRefused
         expr: phantomdb_writes_refused == 1
         labels: {severity: critical}

@@ -343,6 +343,7 @@
 #include <phantomdb/sql/define/role.ipp>
 #include <phantomdb/sql/define/routine_dependents.ipp>
 #include <phantomdb/sql/define/rows.ipp>
+#include <phantomdb/sql/define/salvage.ipp>
 #include <phantomdb/sql/define/schema.ipp>
 #include <phantomdb/sql/define/sequence.ipp>
 #include <phantomdb/sql/define/statistics.ipp>

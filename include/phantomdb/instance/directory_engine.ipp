@@ -5,6 +5,7 @@
 #include <phantomdb/instance/directory_engine.hpp>
 #include <phantomdb/instance/prepared_transactions.hpp>
 #include <phantomdb/mvcc/local_shard.hpp>
+#include <phantomdb/table/unused_ranges.hpp>
 
 namespace phantomdb {
 
@@ -31,9 +32,14 @@ void data_directory::engine::use(std::unique_ptr<mvcc::local_shard> opened) {
 }
 
 void data_directory::engine::read_catalog(std::function<void(schema::catalog_edit&)> add_system) {
-    catalog.emplace([this] { return begin({}); }, std::move(add_system));
+    storage::while_opening([&] { catalog.emplace([this] { return begin({}); }, std::move(add_system)); });
     sequences.emplace([this](mvcc::transaction_options how) { return begin(how); });
     heed_prepared_transactions(*this);
+    if (!shard || shard->log().applies() || shard->damage().findings().empty()) return;
+    try {
+        exec::erase_damage_in_unused_ranges(begin({}), *catalog->current());
+    } catch (error const&) {  // NOLINT(bugprone-empty-catch): A full disk must not prevent the start.
+    }
 }
 
 void data_directory::engine::close() {

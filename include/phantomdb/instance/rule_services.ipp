@@ -76,6 +76,7 @@ public:
             case function_id::await_changes:
             case function_id::send_changes:
             case function_id::forget_rejected_changes:
+            case function_id::give_up_range:
                 throw error(errc::feature_not_supported,
                             "function " + std::string(signature_of(which).name) + " needs a SQL session to run in");
             case function_id::debug_start:

@@ -146,6 +146,7 @@
     X(rebuild_groups, "phantom.rebuild_groups", (), text, volatile_)                           \
     X(rebuild_groups_without, "phantom.rebuild_groups", (int8), text, variadic | volatile_)    \
     X(reset_lost_shard, "phantom.reset_lost_shard", (int8), void_, volatile_)                  \
+    X(give_up_range, "phantom.give_up_range", (regclass), int8, volatile_)                     \
     X(phantomdb_backup, "phantomdb_backup", (text), int8, volatile_)                           \
     X(phantomdb_backup_since, "phantomdb_backup", (text, text), int8, volatile_)               \
     X(pg_relation_size_fork, "pg_relation_size", (regclass, text), int8, volatile_)            \

@@ -2,6 +2,7 @@
 #include <phantomdb/cluster/node_file.hpp>
 #include <phantomdb/cluster/resting_log.hpp>
 #include <phantomdb/cluster/shards/legacy/local_shards.hpp>
+#include <phantomdb/crypto/master_keys.hpp>
 #include <phantomdb/instance/archive/archive.hpp>
 #include <phantomdb/instance/archive/groups/group_replay.hpp>
 #include <phantomdb/instance/backup_steps.hpp>
@@ -11,6 +12,7 @@
 #include <phantomdb/sql/backups/chunked_backup.hpp>
 #include <phantomdb/sql/bind/rule_check.hpp>
 #include <phantomdb/sql/maintenance.hpp>
+#include <phantomdb/sql/monitor/audit_log.hpp>
 #include <phantomdb/sql/shards/founding.hpp>
 #include <phantomdb/sql/tls_settings.hpp>
 #include <phantomdb/storage/image.hpp>
@@ -361,21 +363,37 @@ namespace {
 /// Counts problems on their way to the report.
 struct problem_counter {
     check_report const& report;
+    storage::damage_log* alerts = nullptr;
     std::uint64_t count = 0;
 
     void tell(std::string const& object, std::string const& problem) {
+        if (alerts != nullptr) alerts->add({object, 0, problem});
+        pass_on(object, problem);
+    }
+    void pass_on(std::string const& object, std::string const& problem) {
         ++count;
         if (report.on_problem) report.on_problem(object, problem);
     }
     storage::verification of_files(std::string_view name) {
         storage::verification to;
         to.on_finding = [this](storage::finding const& f) {
-            tell(f.file + " at offset " + std::to_string(f.offset), f.what);
+            if (alerts != nullptr) alerts->add(f);
+            pass_on(f.file + " at offset " + std::to_string(f.offset), f.what);
         };
         to.on_progress = progress_of_step(report.progress, name);
         return to;
     }
 };
+
+void check_keys_and_audit_log(std::string const& directory, problem_counter& to) {
+    env::native environment;
+    for (std::string_view const name : {env::key_file_name, env::key_copy_name}) {
+        std::string const path = env::join(directory, name);
+        if (environment.exists(path) && !crypto::is_intact_envelope(storage::detail::read_whole(environment, path)))
+            to.tell(path, "the key file is damaged; the next start writes it again from the other copy");
+    }
+    monitor::verify_audit_log(directory, to.of_files("audit log"));
+}
 
 /// Checks the stores and logs of a stopped node's other Raft groups. cluster/groups/replica_host.hpp has their places.
 void check_group_files(env::native& environment, std::string const& directory, problem_counter& to) {
@@ -396,6 +414,29 @@ void check_group_files(env::native& environment, std::string const& directory, p
             to.tell(replica, failure.message);
         }
     }
+}
+
+/// Stores are checked as of their last checkpoint, which may predate a repair. So their findings need a second look.
+void check_open_files(mvcc::local_shard const& shard, problem_counter& to) {
+    storage::verification const result = to.of_files("files");
+    std::vector<storage::finding> findings;
+    auto const verify = [&] {
+        storage::verification const collect{[&](storage::finding const& one) { findings.push_back(one); },
+                                            result.on_progress};
+        shard.verify(collect);
+        for (auto const& store : mvcc::other_stores(shard)) store->verify(collect);
+    };
+    verify();
+    auto const is_in_store = [](storage::finding const& one) { return one.file.find("/store/") != std::string::npos; };
+    if (std::ranges::all_of(findings, is_in_store) && !(findings.empty() && shard.damage().findings().empty())) {
+        try {
+            mvcc::checkpoint_all(const_cast<mvcc::local_shard&>(shard));
+        } catch (error const& failure) {
+            if (to.report.on_remark) to.report.on_remark("database", "a checkpoint has failed: " + failure.message);
+        }
+        if (!std::exchange(findings, {}).empty()) verify();
+    }
+    std::ranges::for_each(findings, result.on_finding);
 }
 
 void check_content(mvcc::local_shard const& shard, exec::stored_catalog const& catalog, problem_counter& to) {
@@ -428,10 +469,11 @@ void check_content(mvcc::local_shard const& shard, exec::stored_catalog const& c
 
 std::uint64_t check_database(mvcc::local_shard const& shard, exec::stored_catalog const& catalog,
                              check_report const& report) {
-    problem_counter to{report};
-    shard.verify(to.of_files("files"));
-    for (auto const& store : mvcc::other_stores(shard)) store->verify(to.of_files("files"));
+    problem_counter to{report, &shard.damage()};
+    check_open_files(shard, to);
+    check_keys_and_audit_log(shard.directory(), to);
     check_content(shard, catalog, to);
+    if (to.count == 0) shard.damage().clear();
     return to.count;
 }
 
@@ -443,6 +485,7 @@ std::uint64_t check_directory(std::filesystem::path const& directory, check_repo
     {
         auto const alone = environment.lock(env::join(path, "lock"));
         cluster::finish_first_node(path);
+        check_keys_and_audit_log(path, to);
         bool const node = cluster::is_node(environment, path);
         std::string const log = node ? cluster::log_of_node(path) : env::join(path, "log");
         std::uint64_t const before = to.count;
@@ -459,6 +502,8 @@ std::uint64_t check_directory(std::filesystem::path const& directory, check_repo
     try {
         auto const shard = open_at_rest(environment, path);
         shard->store().verify(to.of_files("files"));
+        // Opening has worked around these.
+        if (to.count == 0) std::ranges::for_each(shard->damage().findings(), to.of_files("files").on_finding);
         files_checked = true;
         exec::stored_catalog const catalog([&] { return shard->begin(); });
         auto const snapshot = shard->newest();

@@ -16,6 +16,7 @@
 #include <phantomdb/schema/catalog.hpp>
 #include <phantomdb/schema/engine_records.hpp>
 #include <phantomdb/schema/entry_value.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/hybrid/routes.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 #include <phantomdb/table/constraints/reference_key.hpp>
@@ -82,6 +83,17 @@ public:
         bool readable = false;
         guarded(object, [&] { readable = check_rows(*of); });
         if (readable) guarded(object, [&] { check_chunks(table.id); });
+        if (table.feed.keep_seconds != 0) {
+            guarded("change feed of " + object, [&] {
+                constexpr auto part = mvcc::feed_part::changes;
+                auto scan = view_.scan(mvcc::feed_prefix(table.id, part), mvcc::feed_end(table.id, part));
+                std::array<storage::slice, batch> changes;
+                for (std::uint64_t done = 0; std::size_t const count = scan.next_chunk(changes);) {
+                    done += count;
+                    if (report_.on_progress) report_.on_progress(object_, done, done);
+                }
+            });
+        }
         if (readable && report_.rules) {
             guarded(object,
                     [&] { report_.rules(table, [&](std::string problem) { found_in(object, std::move(problem)); }); });
@@ -134,7 +146,14 @@ public:
             for (;;) {
                 auto scan = view_.scan(from, {});
                 storage::slice first;
-                if (!scan.next(first)) break;
+                bool has_more = false;
+                if (!storage::avoids_damage([&] { has_more = scan.next(first); })) {
+                    auto const next = known.upper_bound(storage::object_of(from));  // Other steps report the page.
+                    if (next == known.end()) break;
+                    from = storage::object_prefix(*next);
+                    continue;
+                }
+                if (!has_more) break;
                 schema::object_id const id = storage::object_of(first.key);
                 if (!known.contains(id))
                     found("keys of object " + std::to_string(id) + " belong to no table and no index");
@@ -267,8 +286,13 @@ private:
         std::array<storage::slice, batch> slices;
         while (std::size_t const n = scan.next_chunk(std::span(slices))) {
             for (std::size_t i = 0; i < n; ++i) readable &= check_row(of, slices[i], i, indexes, references);
-            for (auto& index : indexes) look_at_entries(of, index, slices);
-            for (auto& one : references) look_at_targets(of, one, slices);
+            std::erase_if(indexes, [&](one_index& index) {
+                return !guarded_aside(index.object, [&] { look_at_entries(of, index, slices); });
+            });
+            std::erase_if(references, [&](reference& one) {
+                return !guarded_aside("foreign key \"" + one.key->name + "\" of " + object,
+                                      [&] { look_at_targets(of, one, slices); });
+            });
             rows += n;
             if (report_.on_progress) report_.on_progress(object, rows, std::max(rows, total));
         }
@@ -509,6 +533,18 @@ private:
             if (e.code != errc::data_corrupted && e.code != errc::index_corrupted && e.code != errc::internal_error)
                 throw;
             found(e.message);
+        }
+    }
+    /// Blames `object` instead of the current one if `part` meets a damaged page, and then returns false.
+    template <class F>
+    bool guarded_aside(std::string const& object, F&& part) {
+        try {
+            part();
+            return true;
+        } catch (error const& e) {
+            if (e.code != errc::data_corrupted) throw;
+            found_in(object, e.message);
+            return false;
         }
     }
     void found(std::string problem) { found_in(object_, std::move(problem)); }

@@ -3,6 +3,7 @@
 
 #include <phantomdb/codec/split_row.hpp>
 #include <phantomdb/schema/store_keys.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/ordered_store.hpp>
 
 #include <array>
@@ -28,7 +29,8 @@ std::uint64_t stored_bytes(View const& view, schema::object_id object, std::uint
         auto scan = view.scan(from, to, codec::wanted_values::raw());
         bool all = false;
         while (seen < most_looked_at) {
-            std::size_t const n = scan.next_chunk(std::span<storage::slice>(entries));
+            std::size_t n = 0;
+            if (!storage::avoids_damage([&] { n = scan.next_chunk(std::span<storage::slice>(entries)); })) break;
             for (std::size_t i = 0; i < n; ++i) bytes += entries[i].key.size() + entries[i].value.size();
             seen += n;
             if (n == 0) {

@@ -20,13 +20,21 @@ class row_numbers {
 public:
     using counter = std::atomic<std::uint64_t>;
 
-    /// The counter of a table. Keep it for the transaction: `fetch_add` gives the next number.
+    /// The counter of a table. Keep it for the statement: `fetch_add` gives the next number.
     std::shared_ptr<counter> of(sql_transaction const& transaction, schema::object_id table) {
         std::unique_lock hold(mutex_);
         table_counter& known = counters_[table];
         if (std::uint64_t const generation = generation_; known.read_in != generation) {
             hold.unlock();  // the rows may be on another node
-            raise(*known.next, after_last(transaction, table));
+            try {
+                raise(*known.next, after_last(transaction, table));
+            } catch (error const& failure) {
+                sql_view const view = transaction.latest_view();
+                if (failure.code != errc::data_corrupted || !view.own().hides(storage::object_prefix(table))) throw;
+                // The transaction has truncated the damaged rows. It may roll back, so the next statement reads again.
+                raise(*known.next, after_last(view, table));
+                return known.next;
+            }
             hold.lock();
             known.read_in = std::max(known.read_in, generation);
         }

@@ -58,6 +58,7 @@ protected:
                                                           function_id::remove_node,
                                                           function_id::transfer_leadership,
                                                           function_id::phantomdb_check,
+                                                          function_id::give_up_range,
                                                           function_id::reset_statements,
                                                           function_id::reset_statements_role,
                                                           function_id::reset_statements_database,

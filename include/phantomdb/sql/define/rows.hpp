@@ -34,6 +34,9 @@ void erase_all(session_context& session, schema::object_id id);
 /// Runs the deferred constraint checks that refer to stored rows of the table. Throws `object_in_use` if one of them does
 /// not pass yet, or if a deferred trigger of the table is pending.
 void run_pending_checks(session_context& session, schema::table_descriptor const& table);
+using row_consumer = function_ref<void(schema::row_reference)>;
+/// Inserts the rows of `source` into an emptied table, without triggers or foreign keys, and restarts its change feed.
+void refill(session_context& session, schema::object_id table, function_ref<void(row_consumer)> source);
 /// Gives what is written in place of a value; new bytes go to the arena.
 using value_change = std::function<nullable_datum(sql_type, nullable_datum const&, arena&)>;
 /// Writes every row and index entry anew from what `query`, run over the table as it was, gives for each of its columns, converted

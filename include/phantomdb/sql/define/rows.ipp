@@ -369,8 +369,20 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     bind_indexes(session, after.id);
     session.finish_edit();
     renew_group_rules(session.shared, *session.transaction(), session.catalog(), *session.catalog().table(after.id));
+    std::vector<datum> values(after.columns.size());
+    std::vector<std::uint8_t> nulls(after.columns.size());
+    refill(session, after.id, [&](row_consumer insert) {
+        for (std::size_t r = 0; r < rows.size(); ++r) {
+            if (r % 256 == 0) report.at(r, rows.size());
+            exec::row_decoder(rows.at(r)).read(values, nulls);
+            insert({values.data(), nulls.data()});
+        }
+    });
+}
+
+void refill(session_context& session, schema::object_id table, function_ref<void(row_consumer)> source) {
     // Whether values still have what they refer to is looked at by who has changed them: old rows may break what is NOT VALID.
-    auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(after.id));
+    auto described = std::make_shared<schema::table_descriptor>(*session.catalog().table(table));
     described->foreign_keys.clear();
     described->triggers.clear();
     for (auto& index : described->indexes) index.deferrable &= !index.is_exclusion();
@@ -380,13 +392,9 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
     exec::writer_surroundings around = session.writing();
     around.usage = nullptr;  // no rows of the user's
     exec::table_writer writer(std::move(around));
-    std::vector<datum> values(after.columns.size());
-    std::vector<std::uint8_t> nulls(after.columns.size());
-    for (std::size_t r = 0; r < rows.size(); ++r) {
-        if (r % 256 == 0) report.at(r, rows.size());
-        exec::row_decoder(rows.at(r)).read(values, nulls);
+    source([&](schema::row_reference row) {
         try {
-            writer.insert_stored(*layout, {values.data(), nulls.data()});
+            writer.insert_stored(*layout, row);
         } catch (error& wrong) {
             if (wrong.code == errc::exclusion_violation) exec::reword_for_new_constraint(wrong);
             if (wrong.code != errc::unique_violation) throw;
@@ -397,7 +405,7 @@ void rewrite(session_context& session, schema::table_descriptor const& before, s
             if (wrong.detail.empty()) wrong.detail = exec::hidden_duplicates;
             throw;
         }
-    }
+    });
     writer.finish();
 }
 

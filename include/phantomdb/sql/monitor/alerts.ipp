@@ -34,6 +34,9 @@ public:
              "Repair the network between these nodes. Another node relays their traffic meanwhile.", relayed_link()},
             {"PhantomDBClockSkew", "warning", "Synchronize that node's clock. It uses the other nodes' time meanwhile.",
              skewed_clock()},
+            {"PhantomDBDataDamaged", "critical",
+             "Repair what phantomdb_check() lists, and check the disk. A check without findings ends this alert.",
+             damage()},
             {"PhantomDBWritesRefused", "critical", "Free disk space, or see phantom.log for the disk's error.",
              now_.refuses_writes ? "Writes are refused." : ""},
             {"PhantomDBBackgroundTaskFails", "critical", "See the event \"background task failed\" in phantom.log.",
@@ -132,6 +135,11 @@ private:
                                member.clock_offset.count() > 0 ? "ahead" : "behind");
         }
         return {};
+    }
+
+    std::string damage() const {
+        if (now_.damage.empty()) return {};
+        return fmt::format("Damage was found in {}.", now_.damage.front().file);
     }
 
     std::string failing_task() const {

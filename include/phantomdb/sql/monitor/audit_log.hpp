@@ -1,6 +1,8 @@
 /// @file Defines `audit_log`: the files in `audit/` of the data directory.
 ///
 ///     changes.jsonl, logins.jsonl        one JSON object a line, with the columns of phantom.audit_log; `at` in µs since 1970
+///
+/// The last member, `crc32c`, covers the bytes before its comma. A line that a crash has cut off ends in " (torn)".
 ///     changes.1.jsonl, logins.1.jsonl    what these held when they last reached phantomdb.audit_file_size
 ///
 /// Logins have files of their own, so that no stranger can push changes out of the log.
@@ -10,6 +12,7 @@
 #include <phantomdb/env/native.hpp>
 #include <phantomdb/instance/configuration.hpp>
 #include <phantomdb/sql/session/session_audit.hpp>
+#include <phantomdb/storage/persistent_store.hpp>
 
 #include <atomic>
 #include <functional>
@@ -57,5 +60,8 @@ private:
     env::sealing const sealing_ = env::sealing_of(folder_);
     std::shared_ptr<void> enrollment_;
 };
+
+/// Reports the damaged lines in the audit log of a data directory. The log may be in use.
+void verify_audit_log(std::string const& directory, storage::verification const& to);
 
 }  // namespace phantomdb::sql::monitor

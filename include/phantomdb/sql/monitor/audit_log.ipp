@@ -4,6 +4,7 @@
 #include <phantomdb/env/file_stream.hpp>
 #include <phantomdb/sql/monitor/audit_log.hpp>
 #include <phantomdb/sql/monitor/json_lines.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/storage/sealed_lines.hpp>
 
 #include <boost/json/serialize.hpp>
@@ -22,6 +23,18 @@ constexpr std::pair<char const*, std::string audit_entry::*> audit_texts[] = {
     {"statement", &audit_entry::statement}, {"sqlstate", &audit_entry::code},
     {"message", &audit_entry::message}};
 
+constexpr std::string_view checksum_member = ",\"crc32c\":", torn_mark = " (torn)";
+
+std::string with_checksum(std::string_view members) {
+    return std::string(members).append(checksum_member) + std::to_string(codec::crc32c(members)) + '}';
+}
+
+/// The lines of earlier releases have no checksum.
+bool is_intact_audit_line(std::string const& line) {
+    std::size_t const end = line.rfind(checksum_member);
+    return end == std::string::npos ? json_line(line).is_valid() : line == with_checksum(line.substr(0, end));
+}
+
 std::string audit_line(audit_entry const& entry) {
     boost::json::object line;
     line["at"] = entry.at + unix_offset_us;
@@ -29,7 +42,9 @@ std::string audit_line(audit_entry const& entry) {
     for (auto const& [name, member] : audit_texts) {
         if (!(entry.*member).empty()) line[name] = valid_text(entry.*member);
     }
-    return boost::json::serialize(line);
+    std::string members = boost::json::serialize(line);
+    members.pop_back();
+    return with_checksum(members);
 }
 
 }  // namespace
@@ -55,7 +70,7 @@ void audit_log::open(stream& which) {
     char last = '\n';
     std::uint64_t const size = which.file->size();
     if (size > 0) which.file->read_at(size - 1, {&last, 1});
-    if (last != '\n') which.file->write_at(size, "\n");
+    if (last != '\n') which.file->write_at(size, std::string(torn_mark) + '\n');
 }
 
 void audit_log::append(audit_entry const& entry, configuration const& settings) noexcept {
@@ -133,7 +148,10 @@ void audit_log::read(std::function<void(audit_entry const&)> const& visit) {
             std::string const path = path_of(*which, &file == files);
             std::uint64_t offset = 0;
             for (std::string stored; std::getline(file.stream(), stored); offset += stored.size() + 1) {
-                json_line const line(storage::unseal_line(sealing_, offset, stored, path).value_or(""));
+                std::string_view text = stored;
+                if (text.ends_with(torn_mark))
+                    text.remove_suffix(torn_mark.size());  // Only its newline may be missing.
+                json_line const line(storage::unseal_line(sealing_, offset, text, path).value_or(""));
                 if (!line.is_valid()) continue;
                 audit_entry entry;
                 entry.at = line.moment("at");
@@ -141,6 +159,29 @@ void audit_log::read(std::function<void(audit_entry const&)> const& visit) {
                 for (auto const& [name, member] : audit_texts) entry.*member = line.text(name);
                 visit(entry);
             }
+        }
+    }
+}
+
+void verify_audit_log(std::string const& directory, storage::verification const& to) {
+    std::string const folder = env::join(directory, "audit");
+    env::sealing const sealing = env::sealing_of(folder);
+    for (char const* const name : {"changes.1.jsonl", "changes.jsonl", "logins.1.jsonl", "logins.jsonl"}) {
+        std::string const path = env::join(folder, name);
+        env::file_stream file(path);
+        std::uint64_t offset = 0;
+        bool follows_old_line = false;
+        // A last line without a newline is torn, or is being written.
+        for (std::string stored; std::getline(file.stream(), stored).good(); offset += stored.size() + 1) {
+            if (stored.ends_with(torn_mark)) continue;
+            std::optional<std::string> line;
+            storage::avoids_damage([&] { line = storage::unseal_line(sealing, offset, stored, path); });
+            bool const has_checksum = line && line->find(checksum_member) != std::string::npos;
+            bool const is_intact = line && (line->ends_with(torn_mark) || is_intact_audit_line(*line));
+            // Earlier releases wrote no checksums, and did not mark torn lines.
+            if (is_intact && !has_checksum && !line->ends_with(torn_mark)) follows_old_line = true;
+            if (has_checksum) follows_old_line = false;
+            if (!is_intact && !follows_old_line) to.on_finding({path, offset, "the line is damaged"});
         }
     }
 }

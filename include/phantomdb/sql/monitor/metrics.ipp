@@ -243,6 +243,8 @@ void add_storage_metrics(metric_families& out, readings const& now) {
         out.gauge("phantomdb_disk_size_bytes", "Size of the disk of the data directory.", now.disk->capacity);
     }
     out.gauge("phantomdb_memory_bytes", "Resident size of the process.", now.memory_bytes);
+    out.gauge("phantomdb_damage_findings", "Damaged places found since the last clean integrity check.",
+              now.damage.size());
     out.gauge("phantomdb_writes_refused", "1 while the disk makes writes fail.", now.refuses_writes);
     out.gauge("phantomdb_audit_log_failing", "1 while the audit log cannot be written.", now.is_audit_failing);
     for (std::uint8_t task = 0; task < now.troubles.tasks.size(); ++task)

@@ -99,6 +99,7 @@ struct readings {
     std::optional<std::filesystem::space_info> disk;
     std::int64_t memory_bytes = 0, last_backup = 0;
     bool refuses_writes = false, is_audit_failing = false;
+    std::vector<storage::finding> damage;
     // 0 where no server runs.
     std::uint64_t refused_connections = 0, connections_max = 0;
     std::int64_t certificate_end = 0;

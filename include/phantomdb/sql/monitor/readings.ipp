@@ -143,6 +143,7 @@ readings::readings(instance::shared_state& shared)
     refuses_writes =
         kept.disk_refuses_commits || std::ranges::any_of(troubles.tasks, &trouble_counts::task::refuses_writes);
     is_audit_failing = kept.audit.is_failing();
+    damage = shared.shard->damage().findings();
     kept.tell([&](server_facts const& server) {
         refused_connections = server.refused_connections();
         connections_max = server.connections_max();

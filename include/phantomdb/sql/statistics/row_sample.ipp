@@ -2,6 +2,7 @@
 #include <phantomdb/codec/middle_key.hpp>
 #include <phantomdb/schema/store_keys.hpp>
 #include <phantomdb/sql/statistics/row_sample.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/value/hash.hpp>
 
 #include <algorithm>
@@ -30,18 +31,23 @@ table_part all_keys_of(exec::sql_view const& view, schema::object_id table) {
     return part;
 }
 
+/// The sample leaves out damaged pages, because the query may not need them.
 class row_sampler {
 public:
     row_sampler(exec::sql_view const& view, std::size_t run_rows, sampling_deadline deadline)
         : view_(view), deadline_(deadline), run_rows_(run_rows) {}
 
     row_sample read_all(table_part const& table, std::size_t most_rows) {
-        auto scan = view_.scan(table.from, table.to);
-        for (storage::slice row; scan.next(row);) {
-            if (is_full() || rows_.size() == most_rows) return result(table.rows);
-            keep(row, rows_.size());
-        }
-        return result(0);
+        bool is_complete = false;
+        storage::avoids_damage([&] {
+            auto scan = view_.scan(table.from, table.to);
+            for (storage::slice row; scan.next(row);) {
+                if (is_full() || rows_.size() == most_rows) return;
+                keep(row, rows_.size());
+            }
+            is_complete = true;
+        });
+        return result(is_complete ? 0 : table.rows);
     }
 
     row_sample read_runs(table_part table, std::size_t runs) {
@@ -54,7 +60,7 @@ public:
         divide(table, 0);
         std::ranges::sort(parts_, {}, [](table_part const& part) { return scattered(part.first_rank); });
         for (table_part const& part : parts_) {
-            if (!is_full()) read(part);
+            if (!is_full()) storage::avoids_damage([&] { read(part); });
         }
         std::ranges::sort(rows_, {}, [](sampled_row const& row) { return std::pair(row.run, row.arrival); });
         return result(table.rows);
@@ -99,8 +105,8 @@ private:
         auto const split = std::ranges::lower_bound(part.ranks, part.first_rank + below);
         table_part lower{part.from, half, part.first_rank, below, {part.ranks.begin(), split}};
         table_part upper{half, part.to, part.first_rank + below, part.rows - below, {split, part.ranks.end()}};
-        if (lower.rows == 0) tighten(upper);
-        if (upper.rows == 0) tighten(lower);
+        if (lower.rows == 0) storage::avoids_damage([&] { tighten(upper); });
+        if (upper.rows == 0) storage::avoids_damage([&] { tighten(lower); });
         divide(std::move(lower), depth + 1);
         divide(std::move(upper), depth + 1);
     }

@@ -4,6 +4,7 @@
 #include <phantomdb/instance/system/call.hpp>
 #include <phantomdb/sql/debug/commands.hpp>
 #include <phantomdb/sql/define/definition_text.hpp>
+#include <phantomdb/sql/define/salvage.hpp>
 #include <phantomdb/sql/define/standard_body.hpp>
 #include <phantomdb/sql/instance_state.hpp>
 #include <phantomdb/sql/large_objects/functions.hpp>
@@ -183,6 +184,9 @@ public:
                 return replication::call_origin_function(session_, which, arguments_, context_.memory);
             case function_id::forget_rejected_changes:
                 return number(replication::forget_rejected_changes(session_, text(0)));
+            case function_id::give_up_range:
+                require_right_to_call(which);
+                return number(ddl::give_up_damaged_rows(session_, static_cast<schema::object_id>(integer(0))));
             case function_id::debug_start:
             case function_id::debug_step:
             case function_id::debug_next:

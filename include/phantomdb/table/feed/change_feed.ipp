@@ -2,6 +2,7 @@
 #pragma once
 
 #include <phantomdb/schema/temporary_schema.hpp>
+#include <phantomdb/storage/damage.hpp>
 #include <phantomdb/table/feed/change_feed.hpp>
 #include <phantomdb/table/feed/feed_expiry.hpp>
 #include <phantomdb/table/feed/feed_reader.hpp>
@@ -68,8 +69,12 @@ inline std::string put_tallies(sql_transaction& transaction, schema::table_layou
 /// For parts that most tables never had. Tallies can be left from a time when the table had reservable columns.
 inline void erase_if_any(sql_transaction& transaction, schema::object_id table, mvcc::feed_part part) {
     storage::slice first;
-    if (transaction.latest_view().scan(mvcc::feed_prefix(table, part), mvcc::feed_end(table, part)).next(first))
-        erase_feed_part(transaction, table, part);
+    bool may_have_keys = true;
+    storage::avoids_damage([&] {
+        may_have_keys =
+            transaction.latest_view().scan(mvcc::feed_prefix(table, part), mvcc::feed_end(table, part)).next(first);
+    });
+    if (may_have_keys) erase_feed_part(transaction, table, part);
 }
 
 /// What the keys of versions are made of: columns and their types.
