@@ -1,6 +1,8 @@
 """Damages the files of a real server, and follows docs/operations/integrity-checks.md."""
 
 import hashlib
+import pathlib
+import shutil
 import subprocess
 
 from served import PHANTOMD, Served
@@ -212,6 +214,20 @@ class Damage(Served):
         newest.write_bytes(content)
         self.restart()
         self.expect("select count(*) from t", 3)
+
+    def test_stored_directories_with_damage(self):
+        archive = pathlib.Path(__file__).parents[1] / "promises" / "ee6d4c7" / "directories.tar.zst"
+        subprocess.run(["tar", "--zstd", "-xf", archive, "-C", self.folder], check=True)
+        for name in "detached", "damaged_earlier":
+            self.server.kill()
+            shutil.rmtree(self.data)
+            (self.folder / name).rename(self.data)
+            self.restart()
+            self.root.execute("create table later (id int primary key); insert into later values (1)")
+            self.expect_blamed('index "by_name" of table "postgres.public.items"')
+            self.root.execute("reindex index by_name")
+            self.expect_repaired()
+            (self.folder / "backup").unlink()
 
     def test_small_files(self):
         self.create_items("lsm")
