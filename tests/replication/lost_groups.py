@@ -125,7 +125,7 @@ class LostGroups(stage.Stage):
             else:
                 self.kill_node_3_during_ddl()
                 self.stall(3, False)
-            for path in filter(pathlib.Path.is_file, (damaged.folder / "data" / "store").iterdir()):
+            for path in filter(pathlib.Path.is_file, (damaged.folder / "data" / "store").rglob("*")):
                 path.write_bytes(b"\xff" * min(path.stat().st_size, 1 << 20))
             damaged.launch()
             if life == 1:
