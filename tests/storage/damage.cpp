@@ -76,7 +76,7 @@ public:
         std::string const content = read_file(place.first);
         if (place.second / 8 >= content.size()) return;
         std::string_view const page = std::string_view(content).substr(place.second / 8, 16384);
-        if ((codec::load_fixed<std::uint32_t>(page.data()) ^ 1) == codec::crc32c(page.substr(4))) flip(place);
+        if ((codec::load_fixed<std::uint32_t>(&page.front()) ^ 1) == codec::crc32c(page.substr(4))) flip(place);
     }
 
     void crash() {
