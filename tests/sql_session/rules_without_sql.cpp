@@ -342,7 +342,8 @@ TEST_CASE("typed queries take a child table, and refuse a parent, whose children
 TEST_CASE("every function about the system answers a rule as it does in a session") {
 #define X(enumerator, ...) pdb::function_id::enumerator,
     constexpr pdb::function_id functions[] = {PHANTOMDB_SYSTEM_FUNCTIONS(X)};
-    constexpr pdb::function_id of_sessions[] = {PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X) PHANTOMDB_MODEL_FUNCTIONS(X)
+    constexpr pdb::function_id of_sessions[] = {pdb::function_id::give_up_range,
+                                                PHANTOMDB_SESSION_INFORMATION_FUNCTIONS(X) PHANTOMDB_MODEL_FUNCTIONS(X)
                                                     PHANTOMDB_SECURITY_FUNCTIONS(X)};
 #undef X
     std::vector<std::string> calls;
