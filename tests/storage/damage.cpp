@@ -269,7 +269,7 @@ void run_damage_trials(std::uint64_t seeds) {
 
 }  // namespace
 
-TEST_CASE("damaged pages fail no write, falsify no read, and go with their objects") { run_damage_trials(30); }
+TEST_CASE("damaged pages fail no write, falsify no read, and go with their objects") { run_damage_trials(70); }
 
 TEST_CASE("damaged pages are contained for many seeds", "[long]") { run_damage_trials(600); }
 

@@ -120,8 +120,9 @@ private:
     [[gnu::noinline]] void resume(std::string key) {
         do {
             probed_page const page = probe_tree<Forward>(*version_->pages, version_->root, key);
-            if (page.has_entry) {
-                tree_.template reposition<Forward>(key);
+            if (page.entry) {
+                // A backward seek would begin in the leaf of `key`, which may be the damaged one.
+                tree_.template reposition<true>(*page.entry);
                 if (tree_.take_damage())
                     throw error(errc::data_corrupted, "two reads of the same page have returned different bytes");
                 return;

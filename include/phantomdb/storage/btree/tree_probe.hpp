@@ -20,7 +20,8 @@ struct probed_page {
     std::string from, to;        ///< The page covers these keys. An empty `to` means the end of the store.
     std::optional<error> damage;
     bool is_single_page = false;  ///< The parent says that the page is a leaf without external values.
-    bool has_entry = false;       ///< The page is an intact leaf with a key on the requested side.
+    /// In an intact leaf, this is the nearest key on the requested side, if there is one.
+    std::optional<std::string> entry;
 };
 
 /// Descends to where `seek(key)` would begin, or without `Forward` to where `seek_before(key)` would. `root` is not 0.
@@ -45,7 +46,8 @@ probed_page probe_tree(Pages& pages, std::uint64_t root, std::string_view key, t
             page.word = node->child(i);
             page.is_single_page = node->level == 1 && (node->length(i) & tree_node::outside_flag) == 0;
         }
-        page.has_entry = Forward ? keys_before(*node) < node->count : keys_before(*node) > 0;
+        unsigned const before = keys_before(*node);
+        if (Forward ? before < node->count : before > 0) page.entry.emplace(node->key(Forward ? before : before - 1));
     } catch (error const& failure) {
         if (failure.code != errc::data_corrupted) throw;
         page.damage = failure;
