@@ -123,6 +123,16 @@ public:
         return damaged;
     }
 
+    /// Does what `erase_damage_in_unused_ranges` does when a database opens.
+    void erase_unused_ids() {
+        write_batch batch;
+        std::string from = object_end(filler);
+        for (auto const& [object, where] : engines_)
+            batch.erase_span(std::exchange(from, object_end(object)), object_prefix(object));
+        batch.erase_span(from, {});
+        commit(batch);
+    }
+
     /// No damaged page can hide the keys of an object that had none.
     void check_new_object(std::uint32_t object) {
         REQUIRE(scan(object_prefix(object), object_end(object)));
@@ -249,7 +259,11 @@ void run_damage_trials(std::uint64_t seeds) {
             damage_trial trial(seed);
             trial.write_some(true);
             for (std::uint64_t flips = 1 + trial.below(6); flips > 0; --flips) trial.flip_any_bit(files);
+            damage_log const log("db");
             trial.crash();
+            // The inventory is lost with the map. Only the catalog then knows which IDs of a damaged page are unused.
+            auto const is_in_map = [](finding const& one) { return one.what.starts_with("the map"); };
+            if (log.findings().size() > 1 && std::ranges::any_of(log.findings(), is_in_map)) trial.erase_unused_ids();
             noticed += trial.compare().empty() ? 0 : 1;
             for (std::uint32_t const object : {25U, 42U, 70U}) {
                 trial.check_new_object(object);
